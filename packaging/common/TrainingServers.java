@@ -326,7 +326,7 @@ class TrainingServers {
                 {"synchronous_standby_names", synchronousNames()},
                 {"primary_conninfo", primary ? "" : conninfo()},
                 {"primary_slot_name", primary ? "" : "pgwatchdog_" + host},
-                {"'STREAMING'", primary ? "ABSENT" : "STREAMING"},
+                {"receiver_activity", primary ? "ABSENT" : "STREAMING"},
                 {"'physical'", primary ? "pgwatchdog_" + STANDBY + " t 0 f" : ""},
                 {"count(*)", primary ? "1" : "0"},
                 {"current_setting('max_", "10"},

@@ -163,16 +163,17 @@ final class Promoter {
     }
 
     private void finishReplay(Report before) throws StepFailure, IOException, SessionException {
-        if (before.has(Flag.NEEDS_RESTART)) {
+        // Resuming a replay that has paused at a recovery target would promote the server there.
+        if (before.has(Flag.NEEDS_RESTART) || before.has(Flag.RECOVERY_TARGET)) {
             database.restart(before);
         } else if (before.has(Flag.REPLAY_PAUSED)) {
             sql.ask("SELECT pg_wal_replay_resume()");
         }
-        if (Polling.until(QUERY_GRACE, questions::hasReplayedAll)) {
+        if (Polling.until(QUERY_GRACE, questions::isReplayIdle)) {
             return;
         }
         database.terminateQueries();
-        if (!Polling.until(REPLAY, questions::hasReplayedAll)) {
+        if (!Polling.until(REPLAY, questions::isReplayIdle)) {
             throw StepFailure.of("backend " + backend + " is still replaying its WAL");
         }
     }

@@ -1,6 +1,5 @@
 package org.pgwatchdog.replication;
 
-import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.locks.ReentrantLock;
@@ -11,6 +10,7 @@ import org.pgwatchdog.database.LocalServer;
 import org.pgwatchdog.replication.report.Measurements;
 import org.pgwatchdog.replication.report.Replay;
 import org.pgwatchdog.replication.report.ReplayMeter;
+import org.pgwatchdog.replication.report.WalEnd;
 import org.pgwatchdog.replication.rules.Details.Flag;
 import org.pgwatchdog.replication.rules.Report;
 import org.pgwatchdog.replication.rules.Report.State;
@@ -24,7 +24,6 @@ final class ReplayMonitor {
     /// A smaller backlog may be an incomplete record, which cannot be replayed.
     private static final long BACKLOG_MIN = 1 << 20;
 
-    private final Optional<LocalServer> local;
     private final Optional<StartupProbe> startup;
     private final long created = System.nanoTime();
 
@@ -35,9 +34,8 @@ final class ReplayMonitor {
     private TimeLimit untilSample = new TimeLimit(Duration.ZERO);
     private Report sampled = Report.unknown(-1);
 
-    /// The end of the WAL files while a standby replays them before its first connection to the primary; otherwise zero. SQL does
-    /// not show this WAL.
-    private long endOfFiles;
+    /// Whether a standby is replaying WAL whose amount is [unknown][WalEnd#isUnknown].
+    private boolean replaysUnknownWal;
 
     private volatile long primaryPosition;
     private volatile Replay replay = Replay.NONE;
@@ -45,7 +43,7 @@ final class ReplayMonitor {
 
     /// @param local empty if the server is on another host
     ReplayMonitor(Optional<LocalServer> local) {
-        this.local = local;
+
         this.startup = local.map(StartupProbe::new);
     }
 
@@ -92,25 +90,28 @@ final class ReplayMonitor {
         if (!isInRecovery(report)) {
             // A server that does not answer for a moment keeps its measurements.
             meter = report.is(State.UNKNOWN) ? meter : new ReplayMeter();
-            endOfFiles = 0;
+            replaysUnknownWal = false;
             return;
         }
         long replayed =
                 report.server().replayed() > 0
                         ? report.server().replayed()
                         : startup.map(StartupProbe::replayed).orElse(0L);
-        noteFiles(report);
-        long end = Math.max(report.position().offset(), endOfFiles);
+        replaysUnknownWal =
+                WalEnd.isUnknown(report)
+                        && WalEnd.isUnknown(sampled)
+                        && (replaysUnknownWal || replayed > sampled.server().replayed());
+        long end = report.position().offset();
         long goal = report.receiver().streams() ? Math.max(end, primaryPosition) : end;
         boolean hasBacklog = replayed > 0 && goal - replayed >= BACKLOG_MIN;
         boolean pending =
-                (hasBacklog || endOfFiles > 0 || !report.is(State.STANDBY)) && !isHeldUp(report);
+                (hasBacklog || replaysUnknownWal || !report.is(State.STANDBY)) && !isHeldUp(report);
         boolean working = pending && replayed == replay.replayed() && hasWorked(report, replayed);
         meter.note(
                 Polling.since(created),
                 new ReplayMeter.Sample(replayed, hasBacklog ? goal : 0, pending, working));
         // The report of a running standby shows its other backlog itself, and more recently.
-        boolean hidden = replayed > 0 && (endOfFiles > 0 || !report.is(State.STANDBY));
+        boolean hidden = replayed > 0 && !report.is(State.STANDBY);
         replay = meter.replay(replayed, hidden ? Math.max(0, end - replayed) : 0);
         step = meter.step(kindOf(report));
     }
@@ -133,29 +134,7 @@ final class ReplayMonitor {
         return report.has(Flag.REPLAY_PAUSED)
                 || report.has(Flag.REPLAY_BLOCKED)
                 || report.has(Flag.RESTORE_HANGS)
+                || WalEnd.isDamaged(report)
                 || (report.has(Flag.DELAYED) && report.is(State.STANDBY));
-    }
-
-    private void noteFiles(Report report) {
-        long replayed = report.server().replayed();
-        if (!mayReplayFiles(report)) {
-            endOfFiles = 0;
-        } else if (sampled.is(State.STARTING)) {
-            endOfFiles = sampled.position().offset();
-        } else if (endOfFiles == 0
-                && mayReplayFiles(sampled)
-                && replayed > sampled.server().replayed()) {
-            try {
-                endOfFiles = local.isPresent() ? local.get().storedWal().end().offset() : replayed;
-            } catch (IOException _) {
-                endOfFiles = replayed;
-            }
-        }
-    }
-
-    private static boolean mayReplayFiles(Report report) {
-        return report.is(State.STANDBY)
-                && report.receiver().activity() == Report.Activity.BUSY
-                && report.server().replayed() == report.position().offset();
     }
 }

@@ -3,6 +3,7 @@ package org.pgwatchdog.replication;
 import java.io.IOException;
 import java.util.Optional;
 import org.pgwatchdog.database.Upstream;
+import org.pgwatchdog.replication.report.WalEnd;
 import org.pgwatchdog.replication.rules.ClusterView;
 import org.pgwatchdog.replication.rules.Details.Flag;
 import org.pgwatchdog.replication.rules.Forecast;
@@ -68,16 +69,24 @@ final class StandbyActions {
             case ATTACH -> setAttached(true, "follows the primary, and is attached again");
             case DETACH -> setAttached(false, "is detached until it follows the primary");
             case RESTART -> {
-                tell(
-                        true,
-                        basis.own().has(Flag.RESTORE_HANGS)
-                                ? "waits for a restore_command that does not return: restarting it without the archive"
-                                : "cannot replay the primary's WAL with its settings: restarting it with the primary's values");
+                tell(true, describeRestart(basis.own()));
                 unlessOutdated(basis, () -> database.restart(basis.own()));
             }
             case CHECKPOINT -> database.checkpoints().continueInBackground();
             case TERMINATE -> terminate();
         }
+    }
+
+    private static String describeRestart(Report own) {
+        if (own.has(Flag.RESTORE_HANGS)) {
+            return "waits for a restore_command that does not return: restarting it without the archive";
+        }
+        if (WalEnd.isDamaged(own)) {
+            return "has damaged WAL: restarting it, so that it fetches that WAL again";
+        }
+        return own.has(Flag.NEEDS_RESTART)
+                ? "cannot replay the primary's WAL with its settings: restarting it with the primary's values"
+                : "confirms commits that it would not replay: restarting it without its recovery target";
     }
 
     /// The repair that has been begun and not completed, usually by an earlier process.

@@ -8,7 +8,7 @@ import java.util.Map;
 import java.util.Optional;
 import org.pgwatchdog.database.ControlFile;
 import org.pgwatchdog.database.LocalServer;
-import org.pgwatchdog.database.StoredWal;
+import org.pgwatchdog.replication.report.WalEnd;
 import org.pgwatchdog.replication.rules.Details;
 import org.pgwatchdog.replication.rules.Details.Flag;
 import org.pgwatchdog.replication.rules.LogicalSlots;
@@ -42,7 +42,7 @@ record StatusCollector(StatusQueries questions, Optional<LocalServer> local) {
         try {
             LocalServer.Condition condition = local.get().condition().orElse(null);
             if (condition == null) {
-                return ask(Report.unknown(backend));
+                return DiskPosition.unread(ask(Report.unknown(backend)));
             }
             Report report = examine(local.get(), condition);
             return condition.freeBytes() < FREE_MIN
@@ -94,23 +94,11 @@ record StatusCollector(StatusQueries questions, Optional<LocalServer> local) {
                             : report.with(report.details().with(Flag.ISOLATED));
         }
         if (!report.answers() && state != Report.State.DAMAGED) {
-            report = withStoredWal(report, server.storedWal());
+            report = new DiskPosition(server).ofSilent(report);
+        } else if (DiskPosition.isIdleStandby(report)) {
+            report = new DiskPosition(server).ofIdleStandby(report);
         }
         return state == Report.State.STARTING ? withLocalCauses(report, server) : report;
-    }
-
-    private static Report withStoredWal(Report report, StoredWal wal) {
-        Details details = report.details().withHistory(wal.history());
-        return new Report(
-                report.backend(),
-                report.state(),
-                report.systemId(),
-                wal.end(),
-                report.server(),
-                report.trouble(),
-                wal.ofPrimary() && !report.is(Report.State.UNKNOWN)
-                        ? details.with(Flag.ISOLATED)
-                        : details);
     }
 
     /// Adds the causes of a stopped replay that SQL does not show.
@@ -144,6 +132,21 @@ record StatusCollector(StatusQueries questions, Optional<LocalServer> local) {
 
     /// Says why a standby does not replay.
     private static Trouble replayWarning(Report report) {
+        if (WalEnd.isDamaged(report)) {
+            return new Trouble(
+                    Trouble.Code.WAL_DAMAGED,
+                    "its WAL is damaged or missing at "
+                            + WalEnd.replayable(report).position()
+                            + ", so it cannot replay the WAL that follows",
+                    "check its disk; if it does not get that WAL again from the primary, run: pgwatchdog database copy "
+                            + report.backend());
+        }
+        if (report.has(Flag.REPLAY_PAUSED) && report.has(Flag.RECOVERY_TARGET)) {
+            return new Trouble(
+                    Trouble.Code.REPLAY_PAUSED,
+                    "WAL replay is paused, probably at its recovery target, so its data is out of date",
+                    "remove the recovery target and restart the server; pg_wal_replay_resume() would promote it");
+        }
         if (report.has(Flag.REPLAY_PAUSED) && !report.has(Flag.NEEDS_RESTART)) {
             return new Trouble(
                     Trouble.Code.REPLAY_PAUSED,

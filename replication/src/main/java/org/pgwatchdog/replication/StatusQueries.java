@@ -83,13 +83,14 @@ final class StatusQueries {
         SYNCHRONOUS_NAMES("current_setting('synchronous_standby_names')"),
         CONNINFO("current_setting('primary_conninfo')"),
         SLOT("current_setting('primary_slot_name')"),
-        ACTIVITY(
+        ACTIVITY("receiver_activity"),
+        /// Empty without a recovery target.
+        TARGET_ACTION(
                 """
-                CASE WHEN NOT standby THEN 'ABSENT' ELSE coalesce(
-                  (SELECT CASE WHEN status = 'streaming' AND NOT %s THEN 'STREAMING' ELSE 'BUSY' END FROM pg_stat_wal_receiver),
-                  CASE WHEN pg_last_wal_receive_lsn() IS NOT NULL OR %s THEN 'ABSENT' ELSE 'BUSY' END) END\
-                """
-                        .formatted(WalReceiverProcess.AWAITS_UPSTREAM, WAITS.formatted(""))),
+                CASE WHEN standby AND concat(current_setting('recovery_target'), current_setting('recovery_target_lsn'),
+                    current_setting('recovery_target_name'), current_setting('recovery_target_time'),
+                    current_setting('recovery_target_xid')) <> '' THEN current_setting('recovery_target_action') END\
+                """),
         SLOTS(
                 """
                 (SELECT string_agg(concat_ws(' ', slot_name, active, greatest(position - restart_lsn, 0),
@@ -143,6 +144,8 @@ final class StatusQueries {
 
     private static final List<Column> COLUMNS = List.of(Column.values());
 
+    /// The activity is read before the position. Otherwise a standby could finish its work in between, and an outdated position would
+    /// appear to be final.
     private static final String REPORT =
             Stream.concat(
                             COLUMNS.stream().map(column -> column.expression),
@@ -150,10 +153,16 @@ final class StatusQueries {
                     .collect(Collectors.joining(", ", "SELECT ", " "))
                     .concat(
                             """
-                            FROM (SELECT standby, CASE WHEN standby THEN greatest(pg_last_wal_receive_lsn(), pg_last_wal_replay_lsn())
+                            FROM (SELECT *, CASE WHEN standby THEN greatest(pg_last_wal_receive_lsn(), pg_last_wal_replay_lsn())
                                 ELSE pg_current_wal_flush_lsn() END AS position
-                              FROM (SELECT pg_is_in_recovery() AS standby OFFSET 0) role OFFSET 0) server\
-                            """);
+                            FROM (SELECT standby, CASE WHEN NOT standby THEN 'ABSENT' ELSE coalesce(
+                                (SELECT CASE WHEN status = 'streaming' AND NOT %s THEN 'STREAMING' ELSE 'BUSY' END FROM pg_stat_wal_receiver),
+                                CASE WHEN pg_last_wal_receive_lsn() IS NOT NULL OR %s THEN 'ABSENT' ELSE 'REPLAYS_FILES' END) END AS receiver_activity
+                            FROM (SELECT pg_is_in_recovery() AS standby OFFSET 0) role OFFSET 0) receiver OFFSET 0) server\
+                            """
+                                    .formatted(
+                                            WalReceiverProcess.AWAITS_UPSTREAM,
+                                            WAITS.formatted("")));
 
     private static final String RECORDED =
             "SELECT timeline_id, checkpoint_lsn - '0/0', min_recovery_end_timeline, min_recovery_end_lsn - '0/0'"
@@ -218,13 +227,19 @@ final class StatusQueries {
                         Column.REPLAYED.number(row),
                         new Report.Receiver(
                                 source,
-                                Report.Activity.valueOf(Column.ACTIVITY.of(row)),
+                                replaysFiles(row)
+                                        ? Report.Activity.BUSY
+                                        : Report.Activity.valueOf(Column.ACTIVITY.of(row)),
                                 slot,
                                 managed),
                         Column.SYNCHRONOUS_NAMES.of(row),
                         slots(Column.SLOTS.of(row))),
                 Trouble.NONE,
                 commits.addTo(configuration.addTo(details(row, timeline)), !standby, synchronous));
+    }
+
+    private static boolean replaysFiles(List<String> row) {
+        return Column.ACTIVITY.of(row).equals(Flag.REPLAYS_FILES.name());
     }
 
     private long timeline(List<String> row) throws SessionException {
@@ -253,6 +268,14 @@ final class StatusQueries {
         }
         if (Column.DELAYED.isTrue(row)) {
             flags.add(Flag.DELAYED);
+        }
+        if (replaysFiles(row)) {
+            flags.add(Flag.REPLAYS_FILES);
+        }
+        switch (Column.TARGET_ACTION.of(row)) {
+            case "" -> {}
+            case "pause" -> flags.add(Flag.RECOVERY_TARGET);
+            default -> flags.addAll(List.of(Flag.RECOVERY_TARGET, Flag.ENDS_AT_TARGET));
         }
         if (mayCheckpointerLag(row)) {
             flags.add(Flag.CHECKPOINTER_BUSY);
@@ -375,11 +398,10 @@ final class StatusQueries {
         return Long.parseLong(digits, 16);
     }
 
-    /// Whether a standby has replayed all that it has received, but for a last record that is not whole, or for what it
-    /// delays on purpose. A promotion takes no time then.
-    boolean hasReplayedAll() throws SessionException {
+    /// Whether a standby has nothing to replay at the moment. It may also have stopped at a damaged record, or be delaying one.
+    boolean isReplayIdle() throws SessionException {
         return isTrue(
-                "SELECT pg_last_wal_replay_lsn() >= pg_last_wal_receive_lsn() OR "
+                "SELECT pg_last_wal_replay_lsn() = pg_last_wal_receive_lsn() OR "
                         + WAITS.formatted(", 'RecoveryApplyDelay'"));
     }
 

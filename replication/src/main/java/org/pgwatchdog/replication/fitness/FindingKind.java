@@ -71,6 +71,10 @@ public enum FindingKind {
     BEING_REBUILT(FIT, UNFIT, UNFIT, PROMOTE, FAILS, Code.CANNOT_SERVE),
     /// A configuration error makes the server ignore reloads, so a failover cannot stop its WAL receiver.
     IGNORES_RELOADS(FIT, LESS_SUITABLE, UNFIT, BOOT, WARNS, Code.CONFIGURATION_ERROR),
+    /// The standby runs with a recovery target, so it can confirm commits that it replays only after a restart.
+    RECOVERY_TARGET(FIT, LESS_SUITABLE, UNFIT, PROMOTE, WARNS, Code.RECOVERY_TARGET),
+    /// The standby's replay has stopped at damaged WAL.
+    WAL_DAMAGED(FIT, UNFIT, UNFIT, PROMOTE, FAILS, Code.WAL_DAMAGED),
     /// There is too little space for the WAL or a tablespace, so the server can stop at any moment.
     VOLUME_FULL(FIT, UNFIT, UNFIT, PROMOTE, FAILS, Code.DISK_FULL),
     /// The volume of the data directory is full, so a failover cannot stop the WAL receiver.

@@ -35,6 +35,25 @@ public final class ReportFindings {
                         FindingKind.IGNORES_RELOADS.onBackend(
                                 report.backend(), error.cause(), error.remedy()))
                 .ifPresent(found::add);
+        report.details()
+                .warning(Code.WAL_DAMAGED)
+                .map(damage ->
+                        FindingKind.WAL_DAMAGED.onBackend(
+                                report.backend(), damage.cause(), damage.remedy()))
+                .ifPresent(found::add);
+        if (report.has(Flag.RECOVERY_TARGET)) {
+            Trouble target =
+                    report.details()
+                            .warning(Code.RECOVERY_TARGET)
+                            .orElse(
+                                    new Trouble(
+                                            Code.RECOVERY_TARGET,
+                                            "the server still runs with a recovery target that its configuration no longer has",
+                                            "restart it"));
+            found.add(
+                    FindingKind.RECOVERY_TARGET.onBackend(
+                            report.backend(), target.cause(), target.remedy()));
+        }
         return found;
     }
 

@@ -12,9 +12,13 @@ import org.pgwatchdog.command.progress.StepProgress;
 /// @param steps the long steps that are running, the oldest first
 /// @param replay the state of its WAL replay
 /// @param checkpoint null unless the server answers
+/// @param walEnd null if the server streams or runs as a primary, or if its WAL could not be read
 public record Measurements(
-        List<StepProgress> steps, Replay replay, @Nullable LastCheckpoint checkpoint) {
-    public static final Measurements NONE = new Measurements(List.of(), Replay.NONE, null);
+        List<StepProgress> steps,
+        Replay replay,
+        @Nullable LastCheckpoint checkpoint,
+        @Nullable WalEnd walEnd) {
+    public static final Measurements NONE = new Measurements(List.of(), Replay.NONE, null, null);
 
     public Measurements {
         steps = List.copyOf(Objects.requireNonNullElse(steps, List.of()));
@@ -22,17 +26,21 @@ public record Measurements(
     }
 
     public Measurements with(Replay other) {
-        return new Measurements(steps, other, checkpoint);
+        return new Measurements(steps, other, checkpoint, walEnd);
     }
 
     public Measurements with(LastCheckpoint other) {
-        return new Measurements(steps, replay, other);
+        return new Measurements(steps, replay, other, walEnd);
+    }
+
+    public Measurements with(WalEnd other) {
+        return new Measurements(steps, replay, checkpoint, other);
     }
 
     /// Adds a step, in place of any other one of its kind.
     public Measurements with(StepProgress step) {
         Stream<StepProgress> others = steps.stream().filter(one -> !one.name().equals(step.name()));
         return new Measurements(
-                Stream.concat(others, Stream.of(step)).toList(), replay, checkpoint);
+                Stream.concat(others, Stream.of(step)).toList(), replay, checkpoint, walEnd);
     }
 }

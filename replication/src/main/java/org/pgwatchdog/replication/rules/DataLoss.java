@@ -7,6 +7,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.pgwatchdog.replication.report.WalEnd;
 import org.pgwatchdog.replication.rules.Details.Flag;
 import org.pgwatchdog.replication.rules.Lineage.Relation;
 import org.pgwatchdog.replication.rules.Report.State;
@@ -103,8 +104,15 @@ record DataLoss(
     private Optional<String> missingByRecord() {
         Optional<Report> primary =
                 standbys.stream().filter(one -> one.backend() == record.primary()).findFirst();
-        if (!record.isInUse() || primary.filter(record.bound()::isReachedBy).isPresent()) {
+        if (!record.isInUse()
+                || primary.filter(this::isComplete)
+                        .filter(record.bound()::isReachedBy)
+                        .isPresent()) {
             return Optional.empty();
+        }
+        if (record.standbys().isEmpty() && primary.filter(WalEnd::isDamaged).isPresent()) {
+            return Optional.of(
+                    "a committed transaction may exist only on " + describe(record.primary()));
         }
         if (record.standbys().isEmpty()) {
             return Optional.of(
@@ -141,7 +149,7 @@ record DataLoss(
     }
 
     private Optional<String> missingBySettings() {
-        if (standbys.stream().anyMatch(this::isLost)) {
+        if (standbys.stream().filter(this::isComplete).anyMatch(this::isLost)) {
             // The old primary has everything that it acknowledged.
             return Optional.empty();
         }
@@ -168,8 +176,13 @@ record DataLoss(
                                         : describe(missing.getFirst())));
     }
 
+    /// Whether this one of the standbys has no WAL beyond a damaged record that the others lack.
+    private boolean isComplete(Report standby) {
+        return unknown.stream().noneMatch(one -> one.backend() == standby.backend());
+    }
+
     private String describe(int backend) {
-        if (standbys.stream().anyMatch(one -> one.backend() == backend)) {
+        if (standbys.stream().filter(this::isComplete).anyMatch(one -> one.backend() == backend)) {
             return "backend "
                     + backend
                     + ", which was set back to an earlier state, and on backend "

@@ -85,7 +85,13 @@ public record Details(
         /// The node that has this report has [Evidence] that an otherwise equal standby would be the better primary.
         LESS_SUITABLE,
         /// It has [Evidence] that the files of this standby cannot be changed, which is necessary to stop its WAL receiver.
-        UNWRITABLE
+        UNWRITABLE,
+        /// This standby has started no WAL receiver yet, because it is still replaying the WAL that it had before its start.
+        REPLAYS_FILES,
+        /// This standby runs with a recovery target, beyond which it confirms WAL without ever replaying it.
+        RECOVERY_TARGET,
+        /// At that target it would promote itself or shut down, instead of pausing.
+        ENDS_AT_TARGET
     }
 
     public Details {

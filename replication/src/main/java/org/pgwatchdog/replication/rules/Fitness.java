@@ -3,6 +3,7 @@ package org.pgwatchdog.replication.rules;
 import java.util.List;
 import java.util.Optional;
 import org.pgwatchdog.replication.report.ReplayTime;
+import org.pgwatchdog.replication.report.WalEnd;
 import org.pgwatchdog.replication.rules.Details.Flag;
 import org.pgwatchdog.replication.rules.Trouble.Code;
 
@@ -40,7 +41,7 @@ public final class Fitness {
         if (standby.has(Flag.NEVER_PROMOTED) && !standby.has(Flag.ISOLATED)) {
             return Optional.of("backend_failover_priority" + standby.backend() + " is 0");
         }
-        if (standby.has(Flag.NEEDS_RESTART)) {
+        if (standby.has(Flag.NEEDS_RESTART) || standby.has(Flag.RECOVERY_TARGET)) {
             return standby.details()
                     .warning(Code.CONFIGURATION_ERROR)
                     .map(error -> "it needs a restart, and " + error);
@@ -84,6 +85,8 @@ public final class Fitness {
         return !standby.has(Flag.REPLAY_PAUSED)
                 && !standby.has(Flag.REPLAY_BLOCKED)
                 && !standby.has(Flag.RESTORE_HANGS)
+                && !standby.has(Flag.RECOVERY_TARGET)
+                && !WalEnd.isDamaged(standby)
                 && ReplayTime.backlog(standby) <= ReplayTime.negligibleLag(standby);
     }
 
@@ -94,6 +97,9 @@ public final class Fitness {
 
     /// Explains why a failover cannot rely on the WAL position of a standby that responds.
     static String whyNotComparable(Report standby) {
+        if (WalEnd.isDamaged(standby)) {
+            return "its WAL is damaged at " + WalEnd.replayable(standby).position();
+        }
         if (standby.has(Flag.RELOAD_FAILS)) {
             return standby.details()
                     .warning(Code.CONFIGURATION_ERROR)

@@ -107,10 +107,15 @@ public final class Rollback {
                 record.timeline() > 1
                         && server.timeline() == record.timeline()
                         && (server.is(State.PRIMARY) || server.has(Details.Flag.ISOLATED));
-        return record.isInUse()
-                && record.replaced().isEmpty()
-                && server.backend() != record.primary()
-                && (wroteTheRecordedTimeline || record.isBypassedBy(Lineage.of(server)));
+        if (!record.isInUse() || server.backend() == record.primary()) {
+            return false;
+        }
+        // During a failover, the server that has written the bound is among the replaced ones.
+        return record.replaced().isEmpty()
+                ? (wroteTheRecordedTimeline || record.isBypassedBy(Lineage.of(server)))
+                : (wroteTheRecordedTimeline
+                        && !record.replaced().contains(server.backend())
+                        && record.bound().confirmed().timeline() == record.timeline());
     }
 
     /// Whether the record shows a later primary than this one, or at least the choice of one.

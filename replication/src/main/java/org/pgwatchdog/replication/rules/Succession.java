@@ -15,6 +15,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.pgwatchdog.replication.fitness.ReportFindings;
 import org.pgwatchdog.replication.report.ReplayTime;
+import org.pgwatchdog.replication.report.WalEnd;
 import org.pgwatchdog.replication.rules.Details.Flag;
 import org.pgwatchdog.replication.rules.Lineage.Relation;
 import org.pgwatchdog.replication.rules.Report.State;
@@ -413,7 +414,11 @@ public final class Succession {
             return new Step.CutOff(receiving);
         }
         asked.clear();
-        List<Report> settled = standbys.stream().filter(one -> hasFinalPosition(one, all)).toList();
+        List<Report> settled =
+                standbys.stream()
+                        .filter(one -> hasFinalPosition(one, all))
+                        .map(WalEnd::replayable)
+                        .toList();
         return Rollback.openChoice(record)
                 .filter(_ -> !wish.forced() || wish.preferred() < 0)
                 .<Step>map(Step.Wait::new)
@@ -487,7 +492,7 @@ public final class Succession {
             ClusterView view, List<Report> all, List<Report> settled) {
         return all.stream()
                 .filter(one -> one.is(State.STANDBY) || one.is(State.STARTING))
-                .filter(one -> !settled.contains(one))
+                .filter(one -> !settled.contains(WalEnd.replayable(one)))
                 .map(Report::backend)
                 .filter(id -> id != wish.lost() && view.isAttached(id))
                 .findFirst()
@@ -611,6 +616,7 @@ public final class Succession {
                 latest.stream()
                         .max(
                                 BY_LSN.thenComparing(this::isFit)
+                                        .thenComparing(one -> !WalEnd.isDamaged(one))
                                         .thenComparing(one -> one.is(State.STANDBY)))
                         .orElseThrow();
         List<Report> unknown = mayHaveMore(all, strays, standbys, furthest);
@@ -636,6 +642,9 @@ public final class Succession {
     /// server that can still reach the old primary and confirm commits. For example, if B is on timeline 2 and C on
     /// timeline 1, C counts only if the lost primary A may still accept writes.
     ///
+    /// A server is never ignored while the end of its WAL is unknown. One with damaged WAL counts unless the most advanced standby
+    /// has everything that follows the damage.
+    ///
     /// A server on a stray timeline has the cluster's WAL up to the point where it branched off. For example, C
     /// received the WAL of A up to LSN 120 and was then promoted by hand, while B has received it only up to LSN 100.
     /// The commits between these two positions are on C but not on B, so C counts.
@@ -649,11 +658,16 @@ public final class Succession {
         Predicate<Report> isSuperseded =
                 one ->
                         one.timeline() > 0
+                                && !WalEnd.isUnknown(one)
                                 && Timelines.relation(one, furthest) == Relation.ANCESTOR
                                 && (!mayStillWrite || one.backend() == wish.lost());
+        Predicate<Report> isCompared =
+                one ->
+                        standbys.contains(WalEnd.replayable(one))
+                                && (!WalEnd.isDamaged(one) || WalEnd.hasRecordsOf(furthest, one));
         return Stream.concat(
                         all.stream()
-                                .filter(one -> !standbys.contains(one) && !isSuperseded.test(one)),
+                                .filter(one -> !isCompared.test(one) && !isSuperseded.test(one)),
                         strays.stream()
                                 .filter(one -> Lineage.of(one).continues(Lineage.of(furthest))))
                 .toList();
@@ -683,7 +697,8 @@ public final class Succession {
 
     /// @param latest the standbys on the timeline of the furthest one
     private Step successor(ClusterView view, List<Report> latest, Report furthest) {
-        boolean canCatchUp = !catchUpFailed && furthest.is(State.STANDBY);
+        boolean canCatchUp =
+                !catchUpFailed && furthest.is(State.STANDBY) && !WalEnd.isDamaged(furthest);
         List<Report> candidates =
                 latest.stream()
                         .filter(one -> one.is(State.STANDBY) && one.backend() != wish.lost())
@@ -763,7 +778,8 @@ public final class Succession {
     /// Whether this standby may fetch WAL from another standby. A former primary stays isolated unless it is the
     /// preferred successor. In that case its host may be the only one that has the permit to write.
     private boolean mayCatchUp(Report one) {
-        return !one.has(Flag.ISOLATED) || one.backend() == wish.preferred();
+        return !WalEnd.isDamaged(one)
+                && (!one.has(Flag.ISOLATED) || one.backend() == wish.preferred());
     }
 
     private static String mayBePrimary(Report one) {
@@ -789,14 +805,21 @@ public final class Succession {
         if (wish.lost() < 0 && !loss.isRecorded()) {
             return unknown.stream()
                     .filter(one -> !one.is(State.EMPTY) || mayHaveBeenPrimary(one))
+                    .filter(one ->
+                            !WalEnd.isDamaged(one)
+                                    || DataLoss.requiresStandbys(one)
+                                    || !limits.permitsLoss(loss.bytesOnlyOn(one)))
                     .findFirst()
                     .map(one ->
                             one.is(State.STANDBY)
                                     ? cannotBePromoted(one, Fitness.whyNotComparable(one))
+                                            + (WalEnd.isDamaged(one) ? FORCE : "")
                                     : mayBePrimary(one));
         }
         for (Report one : unknown) {
-            if (isWorthWaitingFor(one, loss) && elapsed.compareTo(PATIENCE) < 0) {
+            if (!WalEnd.isDamaged(one)
+                    && isWorthWaitingFor(one, loss)
+                    && elapsed.compareTo(PATIENCE) < 0) {
                 return Optional.of(
                         "backend "
                                 + one.backend()

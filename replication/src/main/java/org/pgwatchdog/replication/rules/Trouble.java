@@ -60,7 +60,8 @@ public record Trouble(Code code, String cause, String remedy) {
         REPLAY_BACKLOG,
         SETTING_IGNORED,
         CONFIGURATION_MISSED,
-        CONFIGURATION_EDITED
+        CONFIGURATION_EDITED,
+        WAL_DAMAGED
     }
 
     /// A trouble that only a new copy of the primary ends.

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.pgwatchdog.replication.report.ReplayTime;
+import org.pgwatchdog.replication.report.WalEnd;
 import org.pgwatchdog.replication.rules.Details.Flag;
 import org.pgwatchdog.replication.rules.Lineage.Relation;
 import org.pgwatchdog.replication.rules.Report.State;
@@ -49,6 +50,7 @@ public final class Upkeep {
     private final Means means;
     private final Attachment attachment = new Attachment();
     private final CutOff cutOff = new CutOff();
+    private final StandbyReplay replay = new StandbyReplay();
     private final PrimaryProgress progress;
     private final boolean managesSynchronous;
 
@@ -97,7 +99,7 @@ public final class Upkeep {
         COPY,
         ATTACH,
         DETACH,
-        /// Restart a standby whose replay needs higher settings, or waits for a `restore_command` that hangs.
+        /// Restart a standby whose replay is stopped by low settings, a hanging `restore_command`, a recovery target or damaged WAL.
         RESTART,
         /// Complete the first checkpoint after a promotion, which `pg_rewind` depends on.
         CHECKPOINT,
@@ -166,7 +168,7 @@ public final class Upkeep {
                         && own.receiver().managed()
                         && view.isAttached(backend)
                         && !own.isDelayedStandby()
-                        && !own.has(Flag.NEEDS_RESTART)
+                        && !needsRestart(own)
                         && !order.exists()
                         && cutOff.knowsPrimary();
         return view.inTouch() && view.primary() >= 0 && view.primary() != backend && !well;
@@ -256,6 +258,7 @@ public final class Upkeep {
         attachment.note(now, view.inTouch() && own.streamsFrom(primary), view.isAttached(backend));
         conflict.note(own, source, primary, standby.streams(), bindingRecord());
         progress.note(now, own);
+        replay.note(now, own, bindingRecord());
     }
 
     private Step decide(ClusterView view, Report own, Optional<Report> source, WalHistory history) {
@@ -405,6 +408,7 @@ public final class Upkeep {
             trouble = troubleOfLongStart(own, source);
         }
         return source.filter(it -> !cutOff.holds(now, it) && it.systemId().equals(own.systemId()))
+                                .filter(it -> own.timeline() > 0 && !history.hasLeft(own, it))
                                 .isPresent()
                         && standby.isInStateFor(RetrySchedule.FIRST_PAUSE)
                 ? Step.FOLLOW
@@ -534,11 +538,16 @@ public final class Upkeep {
         if (cutOff.holds(now, source) && !own.streamsFrom(primary)) {
             return Step.REST;
         }
-        Optional<Step> repair = compare(view, own, source, history);
+        if (StandbyReplay.mustPrecedeComparison(own, source)) {
+            return stalled(view) ? Step.DETACH : Step.REST;
+        }
+        Optional<Step> repair =
+                repairDamagedWal(view, own, source, history)
+                        .or(() -> compare(view, own, source, history));
         if (repair.isPresent()) {
             return repair.get();
         }
-        if (own.has(Flag.NEEDS_RESTART)) {
+        if (needsRestart(own)) {
             trouble = firstOf(retries.failure(), replayTrouble(own));
             return detachOr(view, restart(own));
         }
@@ -557,6 +566,31 @@ public final class Upkeep {
             trouble = whyNotStreaming(own);
         }
         return stalled(view) ? Step.DETACH : Step.FOLLOW;
+    }
+
+    private boolean needsRestart(Report own) {
+        return own.has(Flag.NEEDS_RESTART) || (means.local() && replay.mustLeaveRecoveryTarget());
+    }
+
+    /// Returns the step for a standby whose replay has stopped at damaged WAL that the primary has too.
+    private Optional<Step> repairDamagedWal(
+            ClusterView view, Report own, Report source, WalHistory history) {
+        if (!WalEnd.isDamaged(own)
+                || history.divergenceOf(own, source) <= own.server().replayed()) {
+            return Optional.empty();
+        }
+        Trouble damage = warning(own, Code.WAL_DAMAGED);
+        if (history.hasLeft(own, source)
+                || (replay.isDamageLasting() && history.isGoneFor(WalEnd.replayable(own)))) {
+            return Optional.of(
+                    replay.isDamageLasting()
+                            ? unusable(view, Optional.of(source), damage)
+                            : Step.REST);
+        }
+        trouble = replay.isDamageLasting() ? firstOf(trouble, damage) : trouble;
+        return replay.mustRestartForDamage()
+                ? Optional.of(detachOr(view, restart(own)))
+                : Optional.empty();
     }
 
     private Step walMissing(ClusterView view, Optional<Report> source) {
@@ -691,6 +725,9 @@ public final class Upkeep {
             return;
         }
         retries.succeeded(now, step);
+        if (step == Step.RESTART) {
+            replay.restarted();
+        }
         if (step == Step.COPY || step == Step.REWIND) {
             order.filesRepaired();
             conflict.repaired();

@@ -2,6 +2,7 @@ package org.pgwatchdog.replication.rules;
 
 import java.util.List;
 import org.pgwatchdog.database.WalPosition;
+import org.pgwatchdog.replication.report.WalEnd;
 
 /// The WAL history of a primary: where its earlier timelines ended, and which WAL it still retains.
 ///
@@ -17,15 +18,15 @@ public record WalHistory(List<WalPosition> ends, long oldest) {
     /// Whether a server has WAL that this primary never had, so that it cannot follow without a rewind.
     ///
     /// For example, B was promoted at LSN 100 of timeline 1. The former primary A has written timeline 1 up to LSN 120,
-    /// so it has diverged. C has replayed it up to LSN 90, so it can follow B and must not be rewound.
+    /// so it has diverged. C has received it up to LSN 90, so it can follow B and must not be rewound.
     ///
     /// @param primary the report of the primary that has this history
     public boolean hasLeft(Report standby, Report primary) {
-        // A running standby can still discard what it has received and not replayed.
+        // PostgreSQL replays every complete record in pg_wal before it connects to a primary.
         Lineage own =
                 standby.is(Report.State.STANDBY) && standby.timeline() != primary.timeline()
                         ? new Lineage(
-                                new WalPosition(standby.timeline(), standby.server().replayed()),
+                                new WalPosition(standby.timeline(), WalEnd.of(standby).offset()),
                                 standby.details().history())
                         : Lineage.of(standby);
         Lineage theirs = new Lineage(primary.position(), ends);
