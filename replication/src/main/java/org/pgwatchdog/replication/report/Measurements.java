@@ -13,12 +13,15 @@ import org.pgwatchdog.command.progress.StepProgress;
 /// @param replay the state of its WAL replay
 /// @param checkpoint null unless the server answers
 /// @param walEnd null if the server streams or runs as a primary, or if its WAL could not be read
+/// @param promotion null unless pgwatchdog has promoted the server, or has tried to, and it has followed no other one since
 public record Measurements(
         List<StepProgress> steps,
         Replay replay,
         @Nullable LastCheckpoint checkpoint,
-        @Nullable WalEnd walEnd) {
-    public static final Measurements NONE = new Measurements(List.of(), Replay.NONE, null, null);
+        @Nullable WalEnd walEnd,
+        @Nullable OwnPromotion promotion) {
+    public static final Measurements NONE =
+            new Measurements(List.of(), Replay.NONE, null, null, null);
 
     public Measurements {
         steps = List.copyOf(Objects.requireNonNullElse(steps, List.of()));
@@ -26,21 +29,29 @@ public record Measurements(
     }
 
     public Measurements with(Replay other) {
-        return new Measurements(steps, other, checkpoint, walEnd);
+        return new Measurements(steps, other, checkpoint, walEnd, promotion);
     }
 
     public Measurements with(LastCheckpoint other) {
-        return new Measurements(steps, replay, other, walEnd);
+        return new Measurements(steps, replay, other, walEnd, promotion);
     }
 
     public Measurements with(WalEnd other) {
-        return new Measurements(steps, replay, checkpoint, other);
+        return new Measurements(steps, replay, checkpoint, other, promotion);
+    }
+
+    public Measurements with(OwnPromotion other) {
+        return new Measurements(steps, replay, checkpoint, walEnd, other);
     }
 
     /// Adds a step, in place of any other one of its kind.
     public Measurements with(StepProgress step) {
         Stream<StepProgress> others = steps.stream().filter(one -> !one.name().equals(step.name()));
         return new Measurements(
-                Stream.concat(others, Stream.of(step)).toList(), replay, checkpoint, walEnd);
+                Stream.concat(others, Stream.of(step)).toList(),
+                replay,
+                checkpoint,
+                walEnd,
+                promotion);
     }
 }

@@ -15,6 +15,7 @@ import org.pgwatchdog.command.progress.LongStep;
 import org.pgwatchdog.command.progress.ProgressRate;
 import org.pgwatchdog.command.progress.StepProgress;
 import org.pgwatchdog.database.WalPosition;
+import org.pgwatchdog.replication.epoch.Epoch;
 import org.pgwatchdog.replication.fitness.FindingKind;
 import org.pgwatchdog.replication.report.Measurements;
 
@@ -23,7 +24,8 @@ final class RulesPurityTest {
     private static final JavaClasses RULES =
             new ClassFileImporter()
                     .withImportOption(new ImportOption.DoNotIncludeTests())
-                    .importPackagesOf(Succession.class, Measurements.class, FindingKind.class);
+                    .importPackagesOf(
+                            Succession.class, Measurements.class, FindingKind.class, Epoch.class);
 
     @Test
     void theyKnowOnlyValuesAndCollections() {
@@ -34,6 +36,7 @@ final class RulesPurityTest {
                                         Succession.class.getPackageName(),
                                         Measurements.class.getPackageName(),
                                         FindingKind.class.getPackageName(),
+                                        Epoch.class.getPackageName(),
                                         "java.lang",
                                         "java.util",
                                         "java.util.function",

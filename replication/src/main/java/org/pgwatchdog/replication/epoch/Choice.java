@@ -1,0 +1,98 @@
+package org.pgwatchdog.replication.epoch;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.pgwatchdog.database.WalPosition;
+import org.pgwatchdog.replication.report.WalEnd;
+import org.pgwatchdog.replication.rules.ClusterRecord;
+import org.pgwatchdog.replication.rules.Details.Flag;
+import org.pgwatchdog.replication.rules.Report;
+
+/// The first phase of a promotion: what a failover has relied on when it chose a standby.
+///
+/// @param before the record on which the choice rests
+/// @param successor its report, with only the WAL that it can replay
+/// @param reports those of all servers
+/// @param forced whether an operator accepts the loss of commits
+/// @param allowance how many bytes of the successor's WAL may be lost too; negative if there is no limit
+public record Choice(
+        FullRecord before, Report successor, List<Report> reports, boolean forced, long allowance) {
+    /// The LSN up to which the successor must have replayed its WAL before it is promoted; zero if an earlier release has only
+    /// estimated it.
+    public long replayGoal() {
+        return successor.answers() || WalEnd.isVerified(successor)
+                ? Math.min(WalEnd.of(successor).offset(), successor.position().offset())
+                : 0;
+    }
+
+    /// Returns the version to store before the promotion.
+    ///
+    /// @param names the `application_name` of each backend
+    public FullRecord record(Map<Integer, String> names) {
+        ClusterRecord next =
+                before.base().isInUse() ? before.base().promoting(successor, names) : before.base();
+        if (!before.epoch().isStored()) {
+            return before.followedBy(next);
+        }
+        Set<Integer> confirmers =
+                compared().stream()
+                        .map(Report::backend)
+                        .filter(id -> id != successor.backend())
+                        .filter(id -> !before.base().replaced().contains(id))
+                        .collect(Collectors.toSet());
+        Promotions chosen =
+                before.promotions().choosing(epoch(next), successor.timeline(), confirmers);
+        return new FullRecord(
+                next,
+                forced ? new Promotions(chosen.epoch(), chosen.superseded(), Map.of()) : chosen,
+                before.laterFields());
+    }
+
+    /// Returns the epoch that begins with this version of the record. Its checks also apply if it cannot be stored.
+    public Epoch epoch(ClusterRecord next) {
+        return new Epoch(
+                before.epoch().isStored() ? next.version() : 0,
+                successor.backend(),
+                required(),
+                !next.standbys().isEmpty(),
+                reports.stream().allMatch(this::cannotConnect),
+                Report.NOWHERE);
+    }
+
+    /// If all synchronous standbys were compared, any further WAL of the successor contains no acknowledged commit.
+    private WalPosition required() {
+        List<Report> compared = compared();
+        long lsn = allowance < 0 ? 0 : replayGoal() - allowance;
+        if (!compared.isEmpty() && compared.size() == before.base().standbys().size()) {
+            lsn = compared.stream().mapToLong(one -> WalEnd.of(one).offset()).max().orElseThrow();
+        }
+        lsn = Math.max(lsn, forced ? 0 : before.epoch().required().offset());
+        return lsn <= 0 ? Report.NOWHERE : WalEnd.positionAt(successor, lsn);
+    }
+
+    private List<Report> compared() {
+        return reports.stream()
+                .filter(one -> before.base().standbys().contains(one.backend()))
+                .filter(one -> isCutOff(one) && WalEnd.hasRecordsOf(successor, one))
+                .filter(one -> before.promotions().abandonedFrom(one).isEmpty())
+                .toList();
+    }
+
+    /// A former primary starts without a source. One that an earlier choice has replaced may have followed that successor.
+    private boolean cannotConnect(Report one) {
+        ClusterRecord record = before.base();
+        boolean mayHaveFollowed =
+                successor.backend() == record.primary()
+                        && !before.epoch().awaitsVerificationOf(record.primary());
+        return isCutOff(one)
+                || one.has(Flag.ISOLATED)
+                || one.backend() == record.primary()
+                || (record.replaced().contains(one.backend()) && !mayHaveFollowed);
+    }
+
+    private static boolean isCutOff(Report one) {
+        return one.is(Report.State.STANDBY) && one.receiver().isCutOff();
+    }
+}

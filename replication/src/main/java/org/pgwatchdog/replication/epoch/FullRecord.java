@@ -1,0 +1,84 @@
+package org.pgwatchdog.replication.epoch;
+
+import java.util.Collections;
+import java.util.Map;
+import java.util.TreeMap;
+import org.pgwatchdog.replication.rules.ClusterRecord;
+import org.pgwatchdog.replication.rules.Report;
+import org.pgwatchdog.replication.rules.WalBound;
+
+/// One version of the cluster record, with the fields that format 3 adds. The `base` is true by itself, so nodes of earlier releases
+/// can work with it.
+///
+/// @param laterFields the fields of later releases, which every write preserves
+public record FullRecord(
+        ClusterRecord base, Promotions promotions, Map<String, String> laterFields) {
+    public static final FullRecord NONE = of(ClusterRecord.NONE);
+    public static final FullRecord UNKNOWN = of(ClusterRecord.UNKNOWN);
+
+    public FullRecord {
+        laterFields = Collections.unmodifiableMap(new TreeMap<>(laterFields));
+    }
+
+    /// A record without the fields of format 3.
+    public static FullRecord of(ClusterRecord base) {
+        return new FullRecord(base, Promotions.NONE, Map.of());
+    }
+
+    public Epoch epoch() {
+        return promotions.epoch();
+    }
+
+    public boolean needsFormat3() {
+        return epoch().isStored() || !laterFields.isEmpty();
+    }
+
+    /// Returns the version with this base. Only an operator's decision removes the bound.
+    public FullRecord followedBy(ClusterRecord next) {
+        if (next.bound().equals(WalBound.NONE) && !base.bound().equals(WalBound.NONE)) {
+            return accepting(next);
+        }
+        return next.equals(base)
+                ? this
+                : new FullRecord(next, promotions.after(base, next), laterFields);
+    }
+
+    /// Returns the version with this base, whose primary an operator has chosen.
+    public FullRecord accepting(ClusterRecord next) {
+        return new FullRecord(next, promotions.accepting(next), laterFields);
+    }
+
+    /// Returns the second phase of a promotion; this version unless the report verifies it.
+    ///
+    /// @param server a report that is newer than this version
+    public FullRecord verifiedBy(Report server) {
+        return next(promotions.with(epoch().verifiedBy(server)));
+    }
+
+    /// Returns the version that has epochs if all members support them, and none otherwise. They do not begin during a failover.
+    public FullRecord withEpochs(boolean supported) {
+        if (!supported) {
+            return next(Promotions.NONE);
+        }
+        return epoch().isStored() || !base.isInUse() || !base.replaced().isEmpty()
+                ? this
+                : next(Promotions.beginningWith(nextBase()));
+    }
+
+    private FullRecord next(Promotions other) {
+        return other.equals(promotions) ? this : new FullRecord(nextBase(), other, laterFields);
+    }
+
+    private ClusterRecord nextBase() {
+        return new ClusterRecord(
+                base.version() + 1,
+                base.primary(),
+                base.timeline(),
+                base.standbys(),
+                base.replaced(),
+                base.detached(),
+                base.confirmations(),
+                base.bound(),
+                base.forked());
+    }
+}
