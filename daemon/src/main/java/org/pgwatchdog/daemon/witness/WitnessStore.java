@@ -9,22 +9,24 @@ import org.jspecify.annotations.Nullable;
 import org.pgwatchdog.bridge.conf.WatchdogSettings;
 import org.pgwatchdog.bridge.conf.WitnessSettings;
 import org.pgwatchdog.core.model.WitnessRecord;
-import org.pgwatchdog.replication.rules.RecordCopy;
+import org.pgwatchdog.replication.epoch.FullCopy;
+import org.pgwatchdog.replication.member.FullMember;
 
 /// The record in the witness store of a configuration. Thread-safe; calls block.
 ///
 /// Before its first use the store must pass a trial: some that speak the protocol of S3 accept a condition and ignore it.
-public final class WitnessStore implements AutoCloseable {
+public final class WitnessStore implements FullMember, AutoCloseable {
     private static final String RECORD = "record";
 
     /// Names the format of the cluster record's copy, and of the configuration's version.
-    private static final String COPY_PREFIX = "pgwatchdog-1.";
+    static final String COPY_PREFIX = "pgwatchdog-1.";
 
-    private static final int EXCHANGE_ATTEMPTS = 3;
+    static final int EXCHANGE_ATTEMPTS = 3;
 
     private final Opener opener;
     private final String trial;
     private final RecordText text;
+    private final RecordRegisters clusterRecord;
     private volatile @Nullable Registers registers;
 
     /// What the store holds.
@@ -41,6 +43,7 @@ public final class WitnessStore implements AutoCloseable {
         this.opener = opener;
         this.trial = trial;
         this.text = text;
+        this.clusterRecord = new RecordRegisters("database-" + text.cluster());
     }
 
     /// The store; nothing is loaded or asked yet.
@@ -74,48 +77,10 @@ public final class WitnessStore implements AutoCloseable {
         return written.isPresent() ? new Entry(true, written.get(), record) : read();
     }
 
-    /// Acts as a member of the cluster record, in a register of its own. The caller's node evaluates the request, and a
-    /// conditional write makes the update atomic.
-    ///
-    /// That register stays in format 1, so that a node of an earlier release can still use it. A second register has the
-    /// whole record, and counts only if it has the same ballot.
-    public RecordCopy exchange(RecordCopy request) throws IOException {
-        String name = "database-" + text.cluster();
-        RecordCopy decisive = exchange(name, request.inFormat1());
-        if (decisive.isBlank()) {
-            return decisive;
-        }
-        boolean accepted = !request.isBlank() && decisive.grants(request);
-        RecordCopy whole =
-                exchange(name + "-2", accepted && !request.isFormat1() ? request : RecordCopy.READ);
-        return whole.accepted().equals(decisive.accepted())
-                ? new RecordCopy(decisive.promised(), decisive.accepted(), whole.record())
-                : decisive;
-    }
-
-    private RecordCopy exchange(String name, RecordCopy request) throws IOException {
-        for (int attempt = 0; attempt < EXCHANGE_ATTEMPTS; attempt++) {
-            Optional<Registers.Value> found = tried().read(name);
-            RecordCopy before = found.isEmpty() ? RecordCopy.BLANK : copyIn(name, found.get());
-            RecordCopy after = before.after(request);
-            String next = COPY_PREFIX + after.format() + "." + UUID.randomUUID();
-            if (after.equals(before)
-                    || tried().replace(name, found.map(Registers.Value::version), next)
-                            .isPresent()) {
-                return after;
-            }
-        }
-        throw new IOException(name + " is being changed by the other node");
-    }
-
-    private static RecordCopy copyIn(String name, Registers.Value value) throws IOException {
-        return Optional.of(value.text())
-                .filter(line -> line.startsWith(COPY_PREFIX))
-                .map(line ->
-                        line.substring(COPY_PREFIX.length()).replaceFirst("\\.[0-9a-f-]{36}$", ""))
-                .flatMap(RecordCopy::parse)
-                .orElseThrow(() ->
-                        new IOException(name + " was not written by this release of pgwatchdog"));
+    /// Acts as a member of the cluster record.
+    @Override
+    public FullCopy exchangeFull(FullCopy request) throws IOException {
+        return clusterRecord.exchange(tried(), request);
     }
 
     /// Raises the version of PostgreSQL's stored configuration to at least this one, and returns the result.
