@@ -29,6 +29,7 @@ public final class LocalServer {
     private static final Duration START_MAX = Duration.ofSeconds(30);
 
     private static final Duration QUESTION_MAX = Duration.ofSeconds(10);
+    private static final Duration NOTE_MAX = Duration.ofSeconds(2);
     private static final Duration DISK_SLOW = Duration.ofMillis(500);
     private static final Duration DISK_MAX = Duration.ofSeconds(20);
 
@@ -391,6 +392,9 @@ public final class LocalServer {
         stopNote.remove();
         marker.endRestart(name);
         overrides.removeAllButIsolation();
+        if (overrides.restoreMissing()) {
+            data.reload();
+        }
     }
 
     /// Gives it its `restore_command` back, and ends the isolation of a former primary. Call this for a former primary
@@ -400,6 +404,34 @@ public final class LocalServer {
             overrides.removeAll();
             data.reload();
         }
+    }
+
+    /// Takes its `restore_command` away until [#restoreArchiveAccess]. Before PostgreSQL 14, that would need a restart.
+    public void suspendArchiveAccess() throws IOException {
+        overrides.add(List.of(StartOverrides.NO_ARCHIVE));
+        data.reload();
+    }
+
+    /// The text of [#notePromotion]; empty if there is none.
+    public String promotionNote() throws IOException {
+        Path file = stateFile(".promotion");
+        return Timeouts.files(
+                NOTE_MAX, () -> Files.exists(file) ? ConfigurationFiles.read(file) : "");
+    }
+
+    /// Stores a text about its last promotion in the state directory. An empty text removes it.
+    public void notePromotion(String text) throws IOException {
+        Path file = stateFile(".promotion");
+        boolean _ =
+                Timeouts.files(
+                        NOTE_MAX,
+                        () -> {
+                            if (text.isEmpty()) {
+                                return DurableFiles.delete(file);
+                            }
+                            Disk.note(file, text);
+                            return true;
+                        });
     }
 
     /// Keeps the next promotion from choosing a timeline number that is in use. Only for a server without a WAL archive.
@@ -490,6 +522,11 @@ public final class LocalServer {
     public void manageSynchronousStandbys(String setting) throws IOException {
         new ManagedSetting(data).set(setting);
         data.reload();
+    }
+
+    /// Whether that setting is managed, but `postgresql.auto.conf` no longer has this value, as after `ALTER SYSTEM RESET ALL`.
+    public boolean lacksSynchronousStandbys(String setting) throws IOException {
+        return new ManagedSetting(data).differsFrom(setting);
     }
 
     /// Whether [#manageSynchronousStandbys] has written a setting that is still there.

@@ -19,6 +19,12 @@ record ManagedSetting(DataDirectory data) {
         return Files.exists(mark());
     }
 
+    /// Whether the line is managed, but is missing or has another value.
+    boolean differsFrom(String value) throws IOException {
+        return exists()
+                && !value.equals(new StartOverrides(data).permanentLines().values().get(NAME));
+    }
+
     void set(String value) throws IOException {
         Disk.store(
                 data.path(),

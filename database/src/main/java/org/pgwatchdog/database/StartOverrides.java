@@ -7,6 +7,7 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
@@ -56,6 +57,23 @@ record StartOverrides(DataDirectory data) {
                 write(LIST, listed);
                 write(HostFiles.AUTO, auto);
             }
+        }
+    }
+
+    /// Appends the listed lines that `ALTER SYSTEM RESET` has removed.
+    ///
+    /// @return whether there were any
+    boolean restoreMissing() throws IOException {
+        synchronized (HostFiles.AUTO_LOCK) {
+            Set<String> present = new AutoConf(read(HostFiles.AUTO)).values().keySet();
+            List<String> missing =
+                    read(LIST).stream()
+                            .filter(line ->
+                                    !present.containsAll(
+                                            new AutoConf(List.of(line)).values().keySet()))
+                            .toList();
+            add(missing);
+            return !missing.isEmpty();
         }
     }
 
