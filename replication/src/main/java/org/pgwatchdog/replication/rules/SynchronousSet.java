@@ -49,6 +49,10 @@ public final class SynchronousSet {
 
     private ClusterFitness fitness = new ClusterFitness(Evidence.NONE);
     private boolean written;
+
+    /// Whether commits may have been acknowledged without a standby, which the record does not say yet.
+    private boolean unprotected;
+
     private boolean maintenance;
     private Duration writtenAt = Duration.ZERO;
     private Phase phase = Phase.WRITTEN;
@@ -163,6 +167,13 @@ public final class SynchronousSet {
         written = false;
     }
 
+    /// Records that commits may not have waited for a standby, although the running setting says so. The record then lists no standby
+    /// until one has all WAL.
+    public void commitsMayNotHaveWaited() {
+        unprotected = true;
+        phase = Phase.WRITTEN;
+    }
+
     /// Returns the next step.
     ///
     /// @param observed the state of the primary, observed after the previous step had finished
@@ -187,7 +198,11 @@ public final class SynchronousSet {
         if (record.forked().contains(backend)) {
             return new Step.Rest(false);
         }
-        if (record.primary() != backend || record.timeline() > timeline || !isRecordTrue(own)) {
+        unprotected &= !record.standbys().isEmpty();
+        if (record.primary() != backend
+                || record.timeline() > timeline
+                || unprotected
+                || !isRecordTrue(own)) {
             return store(Set.of(), 1);
         }
         return senders.isAnyAheadOf(own) || isBehindBound(own)
