@@ -142,7 +142,7 @@ final class DatabaseServices implements AutoCloseable {
                         node.snapshot(),
                         node.core(),
                         handover,
-                        () -> records.local().record().primary(),
+                        () -> records.local().record().base().primary(),
                         node.notices()),
                 replication.map(managed ->
                         new ManagedHosts(

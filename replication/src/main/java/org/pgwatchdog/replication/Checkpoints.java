@@ -52,9 +52,11 @@ final class Checkpoints {
 
     /// After a promotion, a standby receives the used part of the current segment twice, once on each timeline, before it confirms
     /// a commit. Filling the segment beforehand is cheaper, unless little of it is used.
-    void switchWal() throws SessionException {
+    ///
+    /// @param always whether to do so even then
+    void switchWal(boolean always) throws SessionException {
         try (Sql sql = new Sql(logins, directory.isPresent())) {
-            sql.ask(SWITCH_WAL, Database.WRITE);
+            sql.ask(always ? "SELECT pg_switch_wal()" : SWITCH_WAL, Database.WRITE);
         }
     }
 

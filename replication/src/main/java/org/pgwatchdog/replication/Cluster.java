@@ -3,6 +3,8 @@ package org.pgwatchdog.replication;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
+import org.pgwatchdog.replication.epoch.FullCopy;
+import org.pgwatchdog.replication.epoch.Terms;
 import org.pgwatchdog.replication.rules.ClusterView;
 import org.pgwatchdog.replication.rules.RecordCopy;
 
@@ -46,6 +48,12 @@ public interface Cluster {
     ///
     /// @return empty if there is no connection to such a node
     Optional<Reply> send(Order order);
+
+    /// The same with the conditions of a step of a failover. Only for pgwatchdog's own modules.
+    @SuppressWarnings("exports")
+    default Optional<Reply> send(Order order, Terms terms) {
+        return send(order);
+    }
 
     /// Has all pools attach or detach a backend.
     ///
@@ -116,6 +124,12 @@ public interface Cluster {
     /// This node's copy of the cluster record. Returns at once.
     default RecordCopy localRecord() {
         return RecordCopy.BLANK;
+    }
+
+    /// The same with the fields of format 3. Only for pgwatchdog's own modules.
+    @SuppressWarnings("exports")
+    default FullCopy localFullRecord() {
+        return FullCopy.ofEarlierRelease(localRecord());
     }
 
     /// Writes a line into the log and the events.

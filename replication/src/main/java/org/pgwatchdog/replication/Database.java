@@ -13,6 +13,7 @@ import org.pgwatchdog.command.time.TimeLimit;
 import org.pgwatchdog.database.DataDirectory;
 import org.pgwatchdog.database.LocalServer;
 import org.pgwatchdog.database.Upstream;
+import org.pgwatchdog.replication.epoch.Terms;
 import org.pgwatchdog.replication.report.Measurements;
 import org.pgwatchdog.replication.report.ReplayTime;
 import org.pgwatchdog.replication.rules.Confirmations;
@@ -53,6 +54,7 @@ final class Database implements AutoCloseable {
     private final StatusQueries questions;
     private final StatusCollector examination;
     private final Promoter promoter;
+    private final PromotionNote promotion;
     private final ReplayMonitor replay;
     private final WalReceiverProcess receiver;
     private final LastAnswer lastAnswer = new LastAnswer(System::nanoTime);
@@ -62,6 +64,7 @@ final class Database implements AutoCloseable {
     private volatile boolean repairing;
     private volatile boolean rebuiltWhileRunning;
     private volatile boolean recoveryAbandoned;
+    private volatile boolean archiveSuspended;
     private volatile TimeLimit leaving = new TimeLimit(Duration.ZERO);
     private volatile Report lastReport = Report.unknown(-1);
 
@@ -87,6 +90,7 @@ final class Database implements AutoCloseable {
         this.examination = new StatusCollector(questions, local);
         this.promoter = new Promoter(plan, limits, this, sql, questions);
         this.replay = new ReplayMonitor(local);
+        this.promotion = new PromotionNote(local);
         this.receiver = new WalReceiverProcess(sql, local);
         this.checkpoints =
                 new Checkpoints(
@@ -193,6 +197,10 @@ final class Database implements AutoCloseable {
         return replay;
     }
 
+    PromotionNote promotion() {
+        return promotion;
+    }
+
     boolean wasToldToPromote() {
         return promoter.wasToldRecently();
     }
@@ -218,7 +226,7 @@ final class Database implements AutoCloseable {
                 || local.filter(it -> it.hasPendingRewind() || it.hasPendingCopy()).isPresent()) {
             return Report.of(member.backend(), Report.State.REPAIRING);
         }
-        Report report = promoter.observe(examination::report);
+        Report report = promotion.addTo(promoter.observe(examination::report));
         lastReport = report;
         lastAnswer.note(report);
         if (report.answers()) {
@@ -256,7 +264,9 @@ final class Database implements AutoCloseable {
     }
 
     /// Carries out an order that is for this database itself.
-    Reply carryOut(Order order) {
+    ///
+    /// @param lastCheck runs immediately before a promotion
+    Reply carryOut(Order order, Terms terms, Change lastCheck) {
         try {
             if (order.kind().isOfFailover()) {
                 failoverOrders.incrementAndGet();
@@ -271,7 +281,7 @@ final class Database implements AutoCloseable {
                                     : WalHistory.NONE;
                     return new Reply(Trouble.NONE, "", report, history, 0, false);
                 }
-                case SWITCH_WAL -> checkpoints.switchWal();
+                case SWITCH_WAL -> checkpoints.switchWal(order.forced());
                 case WRITE_BACK -> local.ifPresent(LocalServer::writeBackDirtyPages);
                 case CHECKPOINT -> {
                     local.ifPresent(LocalServer::writeBackDirtyPages);
@@ -298,12 +308,13 @@ final class Database implements AutoCloseable {
                 case ADMIT -> slots.admit(plan.member(order.other()).backend());
                 case DROP_SLOT -> slots.drop(order.slot());
                 case DEMOTE -> change(this::demote);
-                case CUT_OFF -> change(this::cutOff);
+                case CUT_OFF ->
+                        change(terms.withoutArchive() ? this::suspendArchive : this::cutOff);
                 case CATCH_UP -> change(() -> receiveFrom(upstream(order.other(), "")));
                 case FOLLOW -> change(() -> followSuccessor(order.other()));
                 case PROMOTE ->
                         change(() -> {
-                            promoter.promote(order.other());
+                            promoter.promote(order.other(), terms, lastCheck);
                             cutOffInFile = false;
                         });
                 default ->
@@ -345,6 +356,7 @@ final class Database implements AutoCloseable {
         repairing = true;
         try {
             change.make();
+            promotion.clear();
         } finally {
             repairing = false;
         }
@@ -393,6 +405,14 @@ final class Database implements AutoCloseable {
             }
         } else {
             demote();
+        }
+    }
+
+    /// Keeps a standby from following a successor through the archive before it is told to follow.
+    private void suspendArchive() throws IOException {
+        if (local.isPresent() && local.get().data().version() >= RELOADS_RESTORE_COMMAND) {
+            archiveSuspended = true;
+            local.get().suspendArchiveAccess();
         }
     }
 
@@ -488,6 +508,13 @@ final class Database implements AutoCloseable {
                         ? local.get().data().version()
                         : questions.report().server().version();
         boolean released = isIsolated() && !upstream.conninfo().isEmpty();
+        if (!upstream.conninfo().isEmpty()) {
+            promotion.clear();
+            if (archiveSuspended && !released) {
+                server().restoreArchiveAccess();
+            }
+            archiveSuspended = false;
+        }
         boolean changed = write(upstream);
         if ((version < RELOADS && (changed || !runsWith(upstream)))
                 || (version < RELOADS_RESTORE_COMMAND && released)) {

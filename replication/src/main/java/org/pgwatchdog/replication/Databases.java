@@ -17,6 +17,7 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import org.pgwatchdog.command.time.Task;
 import org.pgwatchdog.database.LocalServer;
+import org.pgwatchdog.replication.epoch.Terms;
 import org.pgwatchdog.replication.planned.HostShutdown;
 import org.pgwatchdog.replication.rules.ClusterRecord;
 import org.pgwatchdog.replication.rules.Details;
@@ -69,7 +70,8 @@ final class Databases implements AutoCloseable {
         this.longRequests = new LongRequests(plan.backends(), this::look);
         this.repeatedFailovers = new RepeatedFailovers(plan, this);
         this.records =
-                new RecordStore(cluster::recordMembers, cluster::localRecord, limits.synchronous());
+                new RecordStore(
+                        cluster::recordMembers, cluster::localFullRecord, limits.synchronous());
         for (ReplicationPlan.Member member : plan.members()) {
             int id = member.backend();
             Database database =
@@ -126,6 +128,10 @@ final class Databases implements AutoCloseable {
 
     RecordStore records() {
         return records;
+    }
+
+    Epochs epochs() {
+        return new Epochs(this);
     }
 
     /// The warning about a server that streams from this one under the name of a backend.
@@ -207,12 +213,18 @@ final class Databases implements AutoCloseable {
     }
 
     Reply send(Order order) {
+        return send(order, Terms.NONE);
+    }
+
+    Reply send(Order order, Terms terms) {
         long sent = System.nanoTime();
         Reply reply =
-                (isHere(order.backend())
-                                ? Optional.<Reply>empty()
-                                : sendToNode(order).map(this::withPriority))
-                        .orElseGet(() -> carryOutHere(order));
+                isHere(order.backend())
+                        ? carryOutHere(order, terms)
+                        : longRequests
+                                .send(order, () -> cluster.send(order, terms))
+                                .map(this::withPriority)
+                                .orElseGet(() -> sendBySql(order, terms));
         if (reply.succeeded() || order.kind() == Order.Kind.LOOK) {
             note(reply.succeeded() ? reply.report() : Report.unknown(order.backend()));
         }
@@ -225,6 +237,24 @@ final class Databases implements AutoCloseable {
                 .orElse(reply);
     }
 
+    /// PostgreSQL cannot check the epoch of an order. If the server has a node that could, no step of a failover uses SQL.
+    private Reply sendBySql(Order order, Terms terms) {
+        int backend = order.backend();
+        boolean hasEpochs = terms.epoch().isStored() || records.known().epoch().isStored();
+        if (!hasEpochs || !cluster.hasDaemon(backend)) {
+            return carryOutHere(order, terms);
+        }
+        if (order.kind().isOfFailover()) {
+            return Reply.failed(
+                    backend, "pgwatchdog does not answer on the host of backend " + backend);
+        }
+        Reply reply = carryOutHere(order, terms);
+        Report report = reply.report();
+        return report.is(Report.State.STANDBY)
+                ? reply.with(report.with(report.details().with(Details.Flag.NODE_UNREACHABLE)))
+                : reply;
+    }
+
     /// Calls [Cluster#send], and waits for a long request while it makes progress.
     Optional<Reply> sendToNode(Order order) {
         return longRequests.send(order, () -> cluster.send(order));
@@ -233,7 +263,7 @@ final class Databases implements AutoCloseable {
     /// Sends a request to the node on a backend's host. The reply contains no report about the server.
     Reply askNode(Order order) {
         return isHere(order.backend())
-                ? carryOutHere(order)
+                ? carryOutHere(order, Terms.NONE)
                 : cluster.send(order).orElseGet(() -> Reply.failed(order.backend(), "no answer"));
     }
 
@@ -279,14 +309,20 @@ final class Databases implements AutoCloseable {
 
     /// Carries out an order without another node. A disk of this host that hangs fails the order, and does not block the
     /// failover that waits for it.
-    Reply carryOutHere(Order order) {
+    Reply carryOutHere(Order order, Terms terms) {
         int backend = order.backend();
+        try {
+            epochs().requireNotOutdated(terms);
+        } catch (StepFailure e) {
+            return Reply.failed(backend, e.trouble());
+        }
         if (!isHere(backend)) {
-            return carryOutOnThisThread(order);
+            return carryOutOnThisThread(order, terms);
         }
         Task<Reply> task =
                 Task.start(
-                        "order-" + order.kind() + "-" + backend, () -> carryOutOnThisThread(order));
+                        "order-" + order.kind() + "-" + backend,
+                        () -> carryOutOnThisThread(order, terms));
         return longRequests
                 .await(order, task, order.kind().limit().plus(DISK_GRACE))
                 .orElseGet(() ->
@@ -295,7 +331,7 @@ final class Databases implements AutoCloseable {
                                 "backend " + backend + " does not answer; its disk may hang"));
     }
 
-    private Reply carryOutOnThisThread(Order order) {
+    private Reply carryOutOnThisThread(Order order, Terms terms) {
         Database database = direct.get(order.backend());
         StandbySupervisor supervisor = supervisors.get(order.backend());
         if (database == null || supervisor == null) {
@@ -327,9 +363,11 @@ final class Databases implements AutoCloseable {
             supervisor.order(Upkeep.Order.FOLLOW);
             return supervisor.complete(Reply.of(database.report()));
         }
+        Database.Change lastCheck = () -> confirmPromotion(database, terms);
         Reply reply =
                 mayFollow(database, order)
-                        ? database.withProgress(supervisor.complete(database.carryOut(order)))
+                        ? database.withProgress(
+                                supervisor.complete(database.carryOut(order, terms, lastCheck)))
                         : Reply.failed(
                                 order.backend(),
                                 "backend "
@@ -352,6 +390,14 @@ final class Databases implements AutoCloseable {
                 : reply.with(
                         new Reply.LastPrimary(
                                 primary.report(), Polling.since(primary.at()).toMillis()));
+    }
+
+    /// A command without a daemon leaves no note, because nothing would complete it.
+    private void confirmPromotion(Database database, Terms terms) throws StepFailure {
+        epochs().requireCurrent(terms);
+        if (cluster.hasDaemon(database.member().backend())) {
+            database.promotion().begin(terms.epoch());
+        }
     }
 
     /// A former primary is compared with its new source here, because a leader of an earlier release does not do that.
@@ -408,7 +454,12 @@ final class Databases implements AutoCloseable {
 
     /// Sends an order without waiting for its reply.
     CompletableFuture<Reply> post(Order order) {
-        return CompletableFuture.supplyAsync(() -> send(order), task -> Task.run("order", task));
+        return post(order, Terms.NONE);
+    }
+
+    private CompletableFuture<Reply> post(Order order, Terms terms) {
+        return CompletableFuture.supplyAsync(
+                () -> send(order, terms), task -> Task.run("order", task));
     }
 
     /// Sends an order of this kind to all of these backends at the same time, without waiting for the replies.
@@ -416,8 +467,13 @@ final class Databases implements AutoCloseable {
     /// @param other see [Order#other]
     Map<Integer, CompletableFuture<Reply>> postAll(
             Order.Kind kind, Collection<Integer> backends, int other) {
+        return postAll(kind, backends, other, Terms.NONE);
+    }
+
+    Map<Integer, CompletableFuture<Reply>> postAll(
+            Order.Kind kind, Collection<Integer> backends, int other, Terms terms) {
         Map<Integer, CompletableFuture<Reply>> replies = new TreeMap<>();
-        backends.forEach(id -> replies.put(id, post(Order.of(kind, id, other))));
+        backends.forEach(id -> replies.put(id, post(Order.of(kind, id, other), terms)));
         return replies;
     }
 

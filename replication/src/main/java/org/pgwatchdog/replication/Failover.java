@@ -12,9 +12,15 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import org.pgwatchdog.command.time.Waits;
+import org.pgwatchdog.replication.epoch.Choice;
+import org.pgwatchdog.replication.epoch.Epoch;
+import org.pgwatchdog.replication.epoch.FullRecord;
+import org.pgwatchdog.replication.epoch.Terms;
 import org.pgwatchdog.replication.report.ReplayTime;
+import org.pgwatchdog.replication.report.WalEnd;
 import org.pgwatchdog.replication.rules.ClusterRecord;
 import org.pgwatchdog.replication.rules.ClusterView;
+import org.pgwatchdog.replication.rules.Details;
 import org.pgwatchdog.replication.rules.FailoverLimits;
 import org.pgwatchdog.replication.rules.MaintenanceMode;
 import org.pgwatchdog.replication.rules.Report;
@@ -38,7 +44,12 @@ final class Failover {
     private final PromotionLog log;
     private final List<String> notes = new ArrayList<>();
     private SortedMap<Integer, Report> reports = new TreeMap<>();
-    private ClusterRecord record = ClusterRecord.NONE;
+    private FullRecord record = FullRecord.NONE;
+
+    /// The epoch of that record or, if it has none, that of the last choice of this failover.
+    private Epoch epoch = Epoch.NONE;
+
+    private boolean planned;
     private String obstacle = "";
     private final long begun = System.nanoTime();
     private Duration grace = Order.Kind.LOOK.limit();
@@ -78,6 +89,7 @@ final class Failover {
 
     /// Makes this a switchover that an operator has requested, which must not lose any WAL.
     Failover planned() {
+        planned = true;
         succession.planned();
         log.planned();
         return this;
@@ -101,7 +113,11 @@ final class Failover {
             ClusterView view = cluster.view();
             Succession.Step step = succession.next(elapsed, view, reports.values());
             if (step instanceof Succession.Step.Done(int primary)) {
-                return done(primary);
+                try {
+                    return done(primary);
+                } catch (StepFailure e) {
+                    step = new Succession.Step.Wait(e.trouble().cause());
+                }
             }
             boolean hopeless =
                     (needsBackendChange(step) && !mayAttach)
@@ -196,13 +212,13 @@ final class Failover {
         switch (step) {
             case Succession.Step.Done _ -> {}
             case Succession.Step.Demote(int backend) -> {
-                if (!heard(databases.send(Order.of(Order.Kind.DEMOTE, backend)))) {
+                if (!heard(send(Order.of(Order.Kind.DEMOTE, backend)))) {
                     notes.add("backend " + backend + " still runs as a primary (" + obstacle + ")");
                 }
             }
             case Succession.Step.CutOff(List<Integer> backends) ->
                     databases
-                            .postAll(Order.Kind.CUT_OFF, backends, -1)
+                            .postAll(Order.Kind.CUT_OFF, backends, -1, Terms.of(epoch))
                             .values()
                             .forEach(reply -> heard(reply.join()));
             case Succession.Step.CatchUp(int backend, int source) -> catchUp(backend, source);
@@ -215,14 +231,25 @@ final class Failover {
         }
     }
 
+    private Reply send(Order order) {
+        return databases.send(order, Terms.of(epoch));
+    }
+
     private void promote(int backend) {
         long start = System.nanoTime();
-        Report successor = Objects.requireNonNull(reports.get(backend));
+        Report successor = WalEnd.replayable(Objects.requireNonNull(reports.get(backend)));
         long highest =
                 Math.max(
                         databases.highestTimelineBesides(backend),
-                        record.highestTimelineBesides(backend));
-        if (!recordSuccessor(successor)) {
+                        record.base().highestTimelineBesides(backend));
+        Choice choice =
+                new Choice(
+                        record,
+                        successor,
+                        List.copyOf(reports.values()),
+                        wish.forced(),
+                        allowance());
+        if (!store(choice)) {
             obstacle = "the cluster record could not be written";
             lookAgain();
             return;
@@ -233,12 +260,42 @@ final class Failover {
         promoted = true;
         log.promoting(successor, reports, succession.lossBytes(), succession.keepsAllCommits());
         databases.noteTimeline(backend, Math.max(successor.timeline(), highest) + 1);
-        if (!heard(databases.send(Order.of(Order.Kind.PROMOTE, backend, (int) highest)))) {
+        suspendArchives(backend);
+        if (!heard(
+                databases.send(
+                        Order.of(Order.Kind.PROMOTE, backend, (int) highest),
+                        new Terms(epoch, choice.replayGoal(), false)))) {
             lookAgain();
         } else if (Polling.since(start).compareTo(Succession.SLOW_PROMOTION) >= 0
-                && !databases.records().read().equals(record)) {
+                && !databases.records().read().equals(record.base())) {
             look();
         }
+    }
+
+    /// How much of the successor's WAL may be lost in addition to what it lacks; negative if there is no limit.
+    private long allowance() {
+        long limit = databases.limits().maxLossBytes();
+        if (planned || record.base().isInUse() || succession.keepsAllCommits()) {
+            return 0;
+        }
+        return limit < 0 ? limit : Math.max(0, limit - succession.lossBytes());
+    }
+
+    /// A standby that follows a new timeline through the archive removes its own WAL after the switch point.
+    private void suspendArchives(int successor) {
+        List<Integer> others =
+                reports.values().stream()
+                        .filter(one ->
+                                one.backend() != successor
+                                        && one.has(Details.Flag.USES_ARCHIVE)
+                                        && one.receiver().isCutOff())
+                        .map(Report::backend)
+                        .toList();
+        var _ =
+                Databases.awaitAll(
+                        databases.postAll(
+                                Order.Kind.CUT_OFF, others, -1, new Terms(epoch, 0, true)),
+                        Order.Kind.LOOK.limit());
     }
 
     /// Stores the successor in the cluster record. This fails if the old primary has changed its synchronous standbys
@@ -249,17 +306,26 @@ final class Failover {
     /// servers are compared again.
     ///
     /// @return whether the standby may be promoted
-    private boolean recordSuccessor(Report successor) {
-        if (!record.isInUse()) {
-            return true;
-        }
-        ClusterRecord next = record.promoting(successor, names);
-        ClusterRecord stored = databases.records().replace(record, next);
+    private boolean store(Choice choice) {
+        FullRecord next = choice.record(names);
+        FullRecord stored =
+                record.base().isInUse() ? databases.records().replace(record, next) : next;
+        Epoch chosen = choice.epoch(next.base());
         if (stored.equals(next)) {
-            record = next;
-            succession.recordIs(next);
+            use(next, chosen);
+        } else if (wish.forced() && stored.base().isUnknown()) {
+            use(record, chosen.unstored());
+        } else {
+            return false;
         }
-        return stored.equals(next) || (wish.forced() && stored.isUnknown());
+        return true;
+    }
+
+    private void use(FullRecord current, Epoch itsEpoch) {
+        record = current;
+        epoch = itsEpoch;
+        succession.recordIs(current.base());
+        succession.promotionsAre(current.promotions().with(itsEpoch));
     }
 
     private boolean heard(Reply reply) {
@@ -274,8 +340,13 @@ final class Failover {
     /// Reads the cluster record and then polls all servers. Each poll waits longer for the failed servers than the
     /// previous poll did, up to a limit, because they may have recovered.
     private void look() {
-        record = databases.records().read();
-        succession.recordIs(record);
+        FullRecord current = databases.records().readFull();
+        // If the record cannot be read, orders must still show how old this leader's knowledge is.
+        Epoch last =
+                current.base().isUnknown() && !wish.forced()
+                        ? databases.records().known().epoch()
+                        : current.epoch();
+        use(current, last.isStored() || epoch.isStored() ? last : epoch);
         succession.maintenanceIs(cluster.isInMaintenance());
         ClusterView view = cluster.view();
         // Only the lost primary's own host knows how much WAL that server has.
@@ -294,7 +365,7 @@ final class Failover {
     private void catchUp(int backend, int source) {
         Report goal = Objects.requireNonNull(reports.get(source));
         Report before = Objects.requireNonNull(reports.get(backend));
-        boolean accepted = heard(databases.send(Order.of(Order.Kind.CATCH_UP, backend, source)));
+        boolean accepted = heard(send(Order.of(Order.Kind.CATCH_UP, backend, source)));
         if (accepted && Polling.until(CATCH_UP, () -> databases.look(backend).hasAllOf(goal))) {
             notes.add("it fetched the missing WAL from backend " + source);
         } else if (!accepted
@@ -307,34 +378,51 @@ final class Failover {
             succession.catchUpFailed();
         }
         // The saved report may still show the standby's earlier settings, so get a new one.
-        if (!heard(databases.send(Order.of(Order.Kind.CUT_OFF, backend)))) {
+        if (!heard(send(Order.of(Order.Kind.CUT_OFF, backend)))) {
             lookAgain();
         }
     }
 
-    /// Finishes the failover and points the standbys at the new primary. This is done immediately, because with
-    /// synchronous replication no commit completes until a standby streams from the new primary.
-    private Reply done(int primary) {
-        Report chosen = Objects.requireNonNull(reports.get(primary));
-        if (wish.forced()
-                && record.isInUse()
-                && (record.primary() != primary || !record.bound().isReachedBy(chosen))) {
-            ClusterRecord next = record.accepting(chosen, names);
+    /// Verifies the promotion of this primary, or records that an operator accepts it as it is.
+    private void confirm(Report primary) throws StepFailure {
+        ClusterRecord base = record.base();
+        boolean lacksWal =
+                !base.bound().isReachedBy(primary)
+                        || !epoch.isReachedBy(primary)
+                        || reports.values().stream()
+                                .anyMatch(one ->
+                                        record.promotions().mayHaveConfirmed(one)
+                                                && !primary.hasAllOf(one));
+        if (wish.forced() && base.isInUse() && (base.primary() != primary.backend() || lacksWal)) {
+            FullRecord next = record.accepting(base.accepting(primary, names));
+            boolean stored = databases.records().replace(record, next).equals(next);
+            epoch = stored ? next.epoch() : epoch;
             notes.add(
-                    databases.records().replace(record, next).equals(next)
+                    stored
                             ? "the loss of any commits that it lacks is accepted"
                             : "the cluster record could not be written, so repeat this command");
+        } else if (epoch.awaitsVerificationOf(primary.backend())) {
+            record = databases.epochs().verify(record, epoch, primary);
         }
+    }
+
+    /// Finishes the failover and points the standbys at the new primary. This is done as soon as its promotion is verified, because with
+    /// synchronous replication no commit completes until a standby streams from the new primary.
+    private Reply done(int primary) throws StepFailure {
+        Report chosen = Objects.requireNonNull(reports.get(primary));
+        confirm(chosen);
         List<Integer> followers =
                 reports.values().stream()
                         .filter(one -> one.is(Report.State.STANDBY) && one.receiver().isCutOff())
                         .filter(one ->
-                                chosen.hasAllOf(one) && !record.forked().contains(one.backend()))
+                                WalEnd.hasRecordsOf(chosen, one)
+                                        && !record.base().forked().contains(one.backend()))
+                        .filter(one -> record.promotions().abandonedFrom(one).isEmpty())
                         .map(Report::backend)
                         .toList();
         Collection<CompletableFuture<Reply>> told =
-                databases.postAll(Order.Kind.FOLLOW, followers, primary).values();
-        log.done(primary);
+                databases.postAll(Order.Kind.FOLLOW, followers, primary, Terms.of(epoch)).values();
+        log.done(chosen);
         if (mayAttach) {
             // Wait for the replies, because this process may exit right after the failover.
             told.stream()

@@ -90,7 +90,7 @@ public record Order(Kind kind, int backend, int other, String slot, boolean forc
         IS_LEAVING(3),
         /// Write the server's dirty pages from the kernel's cache to the disk.
         WRITE_BACK(40),
-        /// Begin a new WAL segment on this primary, unless the current one is still almost empty.
+        /// Begin a new WAL segment on this primary, unless the current one is still almost empty and the order is not forced.
         SWITCH_WAL(5);
 
         private final int seconds;

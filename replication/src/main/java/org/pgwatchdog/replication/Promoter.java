@@ -5,7 +5,11 @@ import java.time.Duration;
 import java.util.List;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import org.pgwatchdog.command.time.Waits;
+import org.pgwatchdog.database.WalPosition;
+import org.pgwatchdog.replication.epoch.Terms;
 import org.pgwatchdog.replication.report.Replay;
+import org.pgwatchdog.replication.report.WalEnd;
 import org.pgwatchdog.replication.rules.Details.Flag;
 import org.pgwatchdog.replication.rules.FailoverLimits;
 import org.pgwatchdog.replication.rules.Report;
@@ -99,21 +103,29 @@ final class Promoter {
         archiveHangs = true;
     }
 
-    /// Only a standby that has replayed all is told to: a promotion that takes long cannot be called back.
+    /// Promotes the standby when it has replayed its WAL. A promotion cannot be called back, and removes any WAL that follows.
     ///
     /// @param highestTimeline the highest number that another server is known to have used
-    void promote(int highestTimeline) throws StepFailure, IOException, SessionException {
+    /// @param lastCheck runs immediately before the promotion
+    void promote(int highestTimeline, Terms terms, Database.Change lastCheck)
+            throws StepFailure, IOException, SessionException {
         Report before = database.report();
-        if (before.is(Report.State.STARTING) && before.has(Flag.ISOLATED)) {
-            promoteWithoutSql();
+        if (before.is(Report.State.STARTING)
+                && before.has(Flag.ISOLATED)
+                && !before.has(Flag.RECOVERY_TARGET)) {
+            promoteWithoutSql(before, terms, lastCheck);
         } else if (!isPromoting() && !questions.isPrimary()) {
-            finishReplay(before);
+            requireAsChosen(before, terms);
+            finishReplay(before, replayGoal(before, terms));
             if (database.local().isPresent()) {
                 new TimelineSwitch(database).preparePromotion(before);
                 // The archive tells it which timeline IDs are in use.
                 if (!archiveHangs) {
                     database.server().restoreArchiveAccess();
                 }
+            }
+            lastCheck.make();
+            if (database.local().isPresent()) {
                 reserveTimelines(before.timeline(), highestTimeline);
             }
             promotingSince = System.nanoTime();
@@ -152,29 +164,74 @@ final class Promoter {
     }
 
     /// A former primary that accepts no connections has all WAL that there is, so it needs no preparation.
-    private void promoteWithoutSql() throws StepFailure, IOException {
+    private void promoteWithoutSql(Report before, Terms terms, Database.Change lastCheck)
+            throws StepFailure, IOException, SessionException {
         if (!database.server().acceptsPromotion()) {
             throw StepFailure.of("backend " + backend + " is still in crash recovery");
         }
+        requireAsChosen(before, terms);
+        requireIntactWal(before, replayGoal(before, terms));
+        lastCheck.make();
         promotingSince = System.nanoTime();
         promoting = true;
         database.server().restoreArchiveAccess();
         database.server().promote(PROMOTION);
     }
 
-    private void finishReplay(Report before) throws StepFailure, IOException, SessionException {
+    /// Checks what the failover has relied on when it chose this server.
+    private void requireAsChosen(Report before, Terms terms) throws StepFailure, IOException {
+        if (before.receiver().streams() && !before.has(Flag.RELOAD_FAILS)) {
+            throw StepFailure.of("backend " + backend + " is receiving WAL again");
+        }
+        if (WalEnd.isUnknown(before) && !before.has(Flag.RELOAD_FAILS)) {
+            throw StepFailure.of("the end of the WAL of backend " + backend + " is not known yet");
+        }
+        String setting = before.server().synchronousNames();
+        if (terms.epoch().synchronous() && setting.isBlank()) {
+            throw StepFailure.of("backend " + backend + " has lost its synchronous_standby_names");
+        }
+        if (terms.epoch().synchronous()
+                && database.local().isPresent()
+                && database.server().lacksSynchronousStandbys(setting)) {
+            database.server().manageSynchronousStandbys(setting);
+        }
+    }
+
+    /// Only the failover can decide that the WAL after a damaged record is not needed.
+    private static long replayGoal(Report before, Terms terms) {
+        return WalEnd.isDamaged(before) && terms.replayGoal() > 0
+                ? terms.replayGoal()
+                : Math.max(terms.replayGoal(), WalEnd.of(before).offset());
+    }
+
+    /// Reads the records that PostgreSQL will replay only during the promotion.
+    private void requireIntactWal(Report before, long goal) throws StepFailure, IOException {
+        WalPosition end = WalEnd.positionAt(before, goal);
+        if (database.local().isPresent()
+                && !database.server().walContents().isIntact(before.server().replayed(), end)) {
+            throw StepFailure.of("the WAL of backend " + backend + " is damaged before " + end);
+        }
+    }
+
+    private void finishReplay(Report before, long goal)
+            throws StepFailure, IOException, SessionException {
         // Resuming a replay that has paused at a recovery target would promote the server there.
         if (before.has(Flag.NEEDS_RESTART) || before.has(Flag.RECOVERY_TARGET)) {
             database.restart(before);
         } else if (before.has(Flag.REPLAY_PAUSED)) {
             sql.ask("SELECT pg_wal_replay_resume()");
         }
-        if (Polling.until(QUERY_GRACE, questions::isReplayIdle)) {
-            return;
+        boolean delayed = before.has(Flag.DELAYED);
+        Waits.Condition<SessionException> isReady =
+                () -> questions.hasReplayed(goal) || (delayed && questions.delaysReplay());
+        if (!Polling.until(QUERY_GRACE, isReady)) {
+            database.terminateQueries();
+            if (!Polling.until(REPLAY, isReady)) {
+                throw StepFailure.of("backend " + backend + " is still replaying its WAL");
+            }
         }
-        database.terminateQueries();
-        if (!Polling.until(REPLAY, questions::isReplayIdle)) {
-            throw StepFailure.of("backend " + backend + " is still replaying its WAL");
+        if (delayed) {
+            requireIntactWal(before, goal);
         }
     }
 

@@ -7,6 +7,9 @@ import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.BiConsumer;
+import org.pgwatchdog.database.WalPosition;
+import org.pgwatchdog.replication.epoch.Epoch;
+import org.pgwatchdog.replication.report.WalEnd;
 import org.pgwatchdog.replication.rules.ClusterView;
 import org.pgwatchdog.replication.rules.Report;
 import org.pgwatchdog.replication.rules.Succession;
@@ -28,7 +31,11 @@ final class PromotionLog {
     private boolean caughtUp;
     private int chosen = -1;
     private OptionalLong lostBytes = OptionalLong.empty();
+    private long knownLoss;
     private boolean commitsKept;
+
+    /// The WAL that the chosen standby had. What is said about the loss holds only if its new timeline begins after that.
+    private WalPosition expected = Report.NOWHERE;
 
     /// See [Cluster#recordPromotion].
     interface Outcomes {
@@ -91,13 +98,20 @@ final class PromotionLog {
             Map<Integer, Report> reports,
             long lossBytes,
             boolean keepsAllCommits) {
+        // SQL does not show whether a standby has WAL beyond a damaged record.
+        boolean positionsVerified =
+                reports.values().stream()
+                        .filter(one -> one.is(Report.State.STANDBY) && one.receiver().isCutOff())
+                        .allMatch(WalEnd::isVerified);
+        expected = WalEnd.isDamaged(successor) ? successor.position() : WalEnd.of(successor);
+        knownLoss = lossBytes;
+        lostBytes = exactLoss(successor, old(reports), lossBytes);
+        commitsKept =
+                (keepsAllCommits && positionsVerified) || lostBytes.equals(OptionalLong.of(0));
         if (chosen == successor.backend()) {
             return;
         }
         chosen = successor.backend();
-        lostBytes = exactLoss(successor, old(reports), lossBytes);
-        commitsKept = keepsAllCommits || lostBytes.equals(OptionalLong.of(0));
-        events.accept(PromotionEvent.PROMOTION_LOSS, loss(lossBytes));
         events.accept(
                 PromotionEvent.PROMOTION_CHOICE,
                 "promoting backend "
@@ -108,9 +122,20 @@ final class PromotionLog {
                         + reason(successor, reports));
     }
 
-    /// Records the end of the failover, if it has promoted this backend.
-    void done(int primary) {
+    /// Records the loss and the end of the failover, if it has promoted this server.
+    void done(Report promoted) {
+        int primary = promoted.backend();
         if (primary == chosen) {
+            boolean verified =
+                    !promoted.details().history().isEmpty() && Epoch.reaches(promoted, expected);
+            lostBytes = verified ? lostBytes : OptionalLong.empty();
+            commitsKept &= verified;
+            events.accept(
+                    PromotionEvent.PROMOTION_LOSS,
+                    verified
+                            ? loss(knownLoss)
+                            : "the amount of lost WAL is unknown, because the new timeline is not known to begin at or after "
+                                    + expected);
             boolean replaces = wish.lost() >= 0 && wish.lost() != primary;
             OptionalInt from = replaces ? OptionalInt.of(wish.lost()) : OptionalInt.empty();
             outcomes.record(

@@ -11,12 +11,16 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.pgwatchdog.command.time.Task;
 import org.pgwatchdog.command.time.TimeLimit;
 import org.pgwatchdog.command.time.Waits;
+import org.pgwatchdog.replication.epoch.FullCopy;
+import org.pgwatchdog.replication.epoch.FullRecord;
+import org.pgwatchdog.replication.member.FullMember;
 import org.pgwatchdog.replication.rules.ClusterRecord;
 import org.pgwatchdog.replication.rules.RecordCopy;
 import org.pgwatchdog.replication.rules.SynchronousMode;
@@ -45,9 +49,12 @@ final class RecordStore {
     private static final Duration REPORT_AGE = Duration.ofSeconds(13);
 
     private final Supplier<List<RecordMember>> membership;
-    private final Supplier<RecordCopy> localCopy;
+    private final Supplier<FullCopy> localCopy;
     private final SynchronousMode mode;
     private final AtomicLong highestRound = new AtomicLong();
+
+    /// The latest copy that this node has read or written, which its own disk may lack.
+    private final AtomicReference<FullCopy> learned = new AtomicReference<>(FullCopy.BLANK);
 
     /// Two samples of the local bound, of which the older was taken at least [#REPORT_AGE] ago.
     private WalBound olderBound = WalBound.NONE;
@@ -57,7 +64,7 @@ final class RecordStore {
 
     RecordStore(
             Supplier<List<RecordMember>> membership,
-            Supplier<RecordCopy> localCopy,
+            Supplier<FullCopy> localCopy,
             SynchronousMode mode) {
         this.membership = membership;
         this.localCopy = localCopy;
@@ -66,7 +73,16 @@ final class RecordStore {
 
     /// This node's own copy, which can be out of date. Returns at once.
     ClusterRecord local() {
-        return localCopy.get().record();
+        return localCopy.get().record().base();
+    }
+
+    /// The latest record of which this node knows without asking. Returns at once.
+    FullRecord known() {
+        return later(learned.get(), localCopy.get()).record();
+    }
+
+    private static FullCopy later(FullCopy one, FullCopy other) {
+        return other.accepted().compareTo(one.accepted()) > 0 ? other : one;
     }
 
     /// This node's own copy with an earlier bound. Compared with the current bound, a server whose report is a few
@@ -93,16 +109,39 @@ final class RecordStore {
     /// The latest record; [ClusterRecord#UNKNOWN] if too few members answer. It may not have taken effect, so only a
     /// successful [#replace] justifies an action. Members with an older copy get this one in the background.
     ClusterRecord read() {
+        return readFull().base();
+    }
+
+    /// The same with the fields of format 3.
+    FullRecord readFull() {
         if (!isRelevant()) {
-            return ClusterRecord.NONE;
+            return FullRecord.NONE;
         }
         List<RecordMember> members = membership.get();
-        List<CompletableFuture<RecordCopy>> replies = send(members, RecordCopy.READ);
-        List<RecordCopy> answers =
-                collect(replies, some -> RecordCopy.latest(some, members.size()).isPresent());
-        RecordCopy.latest(answers, members.size())
-                .ifPresent(latest -> repair(members, replies, latest));
-        return RecordCopy.assumed(answers, members.size());
+        List<CompletableFuture<FullCopy>> replies = send(members, FullCopy.BLANK);
+        List<FullCopy> answers =
+                collect(replies, some -> FullCopy.latest(some, members.size()).isPresent());
+        Optional<FullCopy> latest = FullCopy.latest(answers, members.size());
+        if (latest.isEmpty()) {
+            return FullRecord.of(
+                    RecordCopy.assumed(
+                            answers.stream().map(FullCopy::base).toList(), members.size()));
+        }
+        learned.accumulateAndGet(latest.get(), RecordStore::later);
+        repair(members, replies, latest.get());
+        return latest.get().record();
+    }
+
+    /// Begins the epochs if every member has a stored copy and supports format 3. Ends them if a member has been downgraded.
+    void reviewFormat() {
+        List<RecordMember> members = membership.get();
+        List<FullCopy> answers = collect(send(members, FullCopy.BLANK), _ -> false);
+        boolean supported = answers.stream().allMatch(FullCopy::supported);
+        boolean complete =
+                answers.stream().filter(one -> !one.base().isBlank()).count() == members.size();
+        if ((complete || !supported) && supported != known().epoch().isStored()) {
+            FullRecord _ = change(local(), current -> current.withEpochs(supported));
+        }
     }
 
     /// The latest record, or this node's own copy if too few members answer for that long.
@@ -117,12 +156,11 @@ final class RecordStore {
         return local();
     }
 
-    /// Repeats the request by which `latest` was written. For the member that is the same as a delayed message.
+    /// Repeats the request by which the latest record was written. For the member that is the same as a delayed message.
     private static void repair(
             List<RecordMember> members,
-            List<CompletableFuture<RecordCopy>> replies,
-            RecordCopy latest) {
-        RecordCopy request = RecordCopy.proposal(latest.accepted(), latest.record());
+            List<CompletableFuture<FullCopy>> replies,
+            FullCopy request) {
         for (int index = 0; index < members.size(); index++) {
             int member = index;
             var _ =
@@ -155,28 +193,47 @@ final class RecordStore {
     /// @return the record that a majority has now accepted, changed or not; [ClusterRecord#UNKNOWN] if that has failed,
     ///     in which case the change may still take effect
     ClusterRecord replace(ClusterRecord expected, ClusterRecord next) {
+        return change(
+                        next,
+                        current ->
+                                current.base().equals(expected)
+                                        ? current.followedBy(next)
+                                        : current)
+                .base();
+    }
+
+    /// The same with the fields of format 3.
+    FullRecord replace(FullRecord expected, FullRecord next) {
+        return change(next.base(), current -> current.equals(expected) ? next : current);
+    }
+
+    /// Has a majority accept the result of a change to the latest record, with the same outcomes as [#replace].
+    ///
+    /// @param intended see [RecordCopy#promise]
+    FullRecord change(ClusterRecord intended, UnaryOperator<FullRecord> change) {
         List<RecordMember> members = membership.get();
         int count = members.size();
         for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
             highestRound.accumulateAndGet(localCopy.get().promised().round(), Math::max);
+            highestRound.accumulateAndGet(learned.get().accepted().round(), Math::max);
             var ballot =
                     new RecordCopy.Ballot(
                             highestRound.incrementAndGet(),
                             ThreadLocalRandom.current().nextInt(Integer.MAX_VALUE));
-            Optional<RecordCopy> latest =
-                    RecordCopy.latest(
+            Optional<FullCopy> latest =
+                    FullCopy.latest(
                             granted(
                                     members,
-                                    RecordCopy.promise(ballot, next),
-                                    some -> RecordCopy.latest(some, count).isPresent()),
+                                    FullCopy.of(RecordCopy.promise(ballot, intended)),
+                                    some -> FullCopy.latest(some, count).isPresent()),
                             count);
             if (latest.isPresent()) {
-                ClusterRecord current = latest.get().record();
-                ClusterRecord result = current.equals(expected) ? next : current;
-                Predicate<List<RecordCopy>> enough =
+                FullCopy proposal = FullCopy.proposal(ballot, change.apply(latest.get().record()));
+                Predicate<List<FullCopy>> enough =
                         some -> RecordCopy.isMajority(some.size(), count);
-                if (enough.test(granted(members, RecordCopy.proposal(ballot, result), enough))) {
-                    return result;
+                if (enough.test(granted(members, proposal, enough))) {
+                    learned.accumulateAndGet(proposal, RecordStore::later);
+                    return proposal.record();
                 }
             }
             boolean overtaken = highestRound.get() > ballot.round();
@@ -185,13 +242,13 @@ final class RecordStore {
                 break;
             }
         }
-        return ClusterRecord.UNKNOWN;
+        return FullRecord.UNKNOWN;
     }
 
     /// The answers that grant a request. The wait ends when they are enough, or at the first refusal.
-    private List<RecordCopy> granted(
-            List<RecordMember> members, RecordCopy request, Predicate<List<RecordCopy>> enough) {
-        List<RecordCopy> answers =
+    private List<FullCopy> granted(
+            List<RecordMember> members, FullCopy request, Predicate<List<FullCopy>> enough) {
+        List<FullCopy> answers =
                 collect(
                         send(members, request),
                         some -> !some.getLast().grants(request) || enough.test(some));
@@ -202,21 +259,21 @@ final class RecordStore {
         return answers.stream().filter(one -> one.grants(request)).toList();
     }
 
-    private static List<CompletableFuture<RecordCopy>> send(
-            List<RecordMember> members, RecordCopy request) {
-        List<CompletableFuture<RecordCopy>> replies = new ArrayList<>();
+    private static List<CompletableFuture<FullCopy>> send(
+            List<RecordMember> members, FullCopy request) {
+        List<CompletableFuture<FullCopy>> replies = new ArrayList<>();
         members.forEach(member -> replies.add(send(member, replies.size(), request)));
         return replies;
     }
 
     /// The thread limit applies to each member separately, so a member with a stalled disk cannot block requests to the others.
-    private static CompletableFuture<RecordCopy> send(
-            RecordMember member, int index, RecordCopy request) {
-        CompletableFuture<RecordCopy> reply = new CompletableFuture<>();
+    private static CompletableFuture<FullCopy> send(
+            RecordMember member, int index, FullCopy request) {
+        CompletableFuture<FullCopy> reply = new CompletableFuture<>();
         Runnable exchange =
                 () -> {
                     try {
-                        reply.complete(member.exchange(request));
+                        reply.complete(FullMember.of(member).exchangeFull(request));
                     } catch (IOException | RuntimeException e) { // The AWS SDK throws the latter.
                         LOG.debug("member {} of the cluster record does not answer", index, e);
                         reply.completeExceptionally(e);
@@ -229,13 +286,13 @@ final class RecordStore {
     }
 
     /// Collects answers until the condition holds, all members have answered or failed, or the time is over.
-    private static List<RecordCopy> collect(
-            List<CompletableFuture<RecordCopy>> replies, Predicate<List<RecordCopy>> done) {
-        BlockingQueue<Optional<RecordCopy>> arrived = new LinkedBlockingQueue<>();
-        for (CompletableFuture<RecordCopy> reply : replies) {
+    private static List<FullCopy> collect(
+            List<CompletableFuture<FullCopy>> replies, Predicate<List<FullCopy>> done) {
+        BlockingQueue<Optional<FullCopy>> arrived = new LinkedBlockingQueue<>();
+        for (CompletableFuture<FullCopy> reply : replies) {
             var _ = reply.whenComplete((copy, _) -> arrived.add(Optional.ofNullable(copy)));
         }
-        List<RecordCopy> answers = new ArrayList<>();
+        List<FullCopy> answers = new ArrayList<>();
         long end = System.nanoTime() + LIMIT.toNanos();
         try {
             for (int open = replies.size(); open > 0; open--) {

@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
 import org.pgwatchdog.command.time.PeriodicWatch;
 import org.pgwatchdog.command.time.TimeLimit;
 import org.pgwatchdog.database.LocalServer;
+import org.pgwatchdog.replication.epoch.Terms;
 import org.pgwatchdog.replication.rules.ClusterRecord;
 import org.pgwatchdog.replication.rules.ClusterView;
 import org.pgwatchdog.replication.rules.Evidence;
@@ -168,7 +169,12 @@ public final class Replication implements AutoCloseable {
     public boolean wasReplaced(int backend) {
         ClusterRecord record = databases.records().readOrLocal(RECORD_MAX);
         return !record.permitsResuming(backend)
-                && Rollback.hasLostItsRole(record, databases.look(backend));
+                && !Rollback.mayBeLaterPrimary(record, databases.look(backend), plan.names());
+    }
+
+    /// Whether this server runs as a primary whose promotion has not been verified, so that no client may be sent to it. Returns at once.
+    public boolean awaitsVerification(Report server) {
+        return !cluster.isInMaintenance() && databases.epochs().awaitsVerification(server);
     }
 
     /// The cluster has decided something about the backends.
@@ -302,13 +308,19 @@ public final class Replication implements AutoCloseable {
     ///
     /// @return empty if it is for a database that this node does not keep
     public Optional<Reply> answer(Order order) {
+        return answer(order, Terms.NONE);
+    }
+
+    /// The same with the conditions of a step of a failover. Only for pgwatchdog's own modules.
+    @SuppressWarnings("exports")
+    public Optional<Reply> answer(Order order, Terms terms) {
         if (order.kind().isForLeader()) {
             return Optional.of(lead(order));
         }
         boolean isKept =
                 databases.isHere(order.backend())
                         || (cluster.leads() && !cluster.hasDaemon(order.backend()));
-        return isKept ? Optional.of(databases.carryOutHere(order)) : Optional.empty();
+        return isKept ? Optional.of(databases.carryOutHere(order, terms)) : Optional.empty();
     }
 
     private Reply lead(Order order) {

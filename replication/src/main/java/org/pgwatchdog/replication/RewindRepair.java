@@ -68,6 +68,7 @@ final class RewindRepair {
         database.change(() -> {
             try {
                 if (new Rewinder(server).resume(password)) {
+                    database.promotion().clear();
                     repairs.start(false);
                     repairs.tell(false, "is rewound");
                 }

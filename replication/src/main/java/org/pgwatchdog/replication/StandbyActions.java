@@ -143,28 +143,62 @@ final class StandbyActions {
 
     /// Removes the temporary settings of its last start once they have served, whoever has started it. A standby that was
     /// started without its archive gets it back early if the primary no longer has the WAL that it needs.
-    ///
-    /// @param history the WAL of the primary, as far as it is known
-    void removeStartOverrides(Report own, WalHistory history) {
+    void removeStartOverrides(Basis basis) {
+        Report own = basis.own();
         boolean needsArchive =
                 (own.is(Report.State.STANDBY) || own.is(Report.State.STARTING))
                         && !own.has(Flag.ISOLATED)
-                        && history.isGoneFor(own);
+                        && basis.history().isGoneFor(WalEnd.replayable(own));
         if (!(own.answers() || needsArchive) || database.local().isEmpty()) {
             return;
         }
         try {
-            database.change(() -> {
-                database.server().tidyAfterStart();
-                if (own.receiver().streams()) {
-                    database.server().endHoldBack();
-                }
-                if (needsArchive || own.is(Report.State.PRIMARY) || own.receiver().streams()) {
-                    database.server().restoreArchiveAccess();
-                }
-            });
+            unlessOutdated(
+                    basis,
+                    () -> {
+                        database.server().tidyAfterStart();
+                        if (own.receiver().streams()) {
+                            database.server().endHoldBack();
+                        }
+                        if (needsArchive
+                                || own.is(Report.State.PRIMARY)
+                                || own.receiver().streams()) {
+                            database.server().restoreArchiveAccess();
+                        }
+                    });
         } catch (StepFailure e) {
             LOG.debug("the next round removes the temporary settings of backend {}", backend, e);
+        }
+    }
+
+    /// Completes the note of a verified promotion, and removes that of a server which has no timeline of its own any more.
+    void updatePromotionNote(Basis basis) {
+        Report own = basis.own();
+        if (own.is(Report.State.PRIMARY)
+                && (cluster.isInMaintenance() || !databases.epochs().awaitsVerification(own))) {
+            database.promotion().complete(own);
+        } else if ((own.is(Report.State.EMPTY) || own.receiver().streams())
+                && database.failoverOrders() == basis.failoverOrders()) {
+            database.promotion().clear();
+        }
+    }
+
+    /// Keeps a standby from connecting under its name to a primary whose timeline has branched off before the end of its WAL.
+    void disconnectIfDiverged(Basis basis) {
+        Report own = basis.own();
+        Report primary = basis.primary();
+        int source = own.receiver().source();
+        if (primary.is(Report.State.PRIMARY)
+                && (source == primary.backend() || source == Report.Receiver.STRANGER)
+                && WalEnd.isVerified(own)
+                && own.systemId().equals(primary.systemId())
+                && own.timeline() < primary.timeline()
+                && basis.history().hasLeft(own, primary)) {
+            try {
+                unlessOutdated(basis, () -> database.receiveFrom(Upstream.NONE));
+            } catch (StepFailure e) {
+                LOG.debug("the next round disconnects backend {}", backend, e);
+            }
         }
     }
 

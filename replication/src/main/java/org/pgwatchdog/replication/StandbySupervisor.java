@@ -12,7 +12,6 @@ import org.pgwatchdog.replication.rules.Details;
 import org.pgwatchdog.replication.rules.Details.Flag;
 import org.pgwatchdog.replication.rules.FailoverLimits;
 import org.pgwatchdog.replication.rules.Report;
-import org.pgwatchdog.replication.rules.Rollback;
 import org.pgwatchdog.replication.rules.Trouble;
 import org.pgwatchdog.replication.rules.Upkeep;
 import org.slf4j.Logger;
@@ -226,10 +225,8 @@ final class StandbySupervisor implements AutoCloseable {
         Report own = withNodeFlags(database.report());
         databases.reviewPrimary(earlier, own);
         upkeep.compareWith(earlier);
-        Reply source =
-                upkeep.needsPrimary(view, own)
-                        ? databases.send(Order.of(Order.Kind.INSPECT, view.primary()))
-                        : Reply.of(Report.unknown(-1));
+        Reply source = inspectPrimary(view, own);
+        upkeep.promotionsAre(databases.records().known().promotions());
         database.replay().catchesUpWith(source.report());
         if (view.inTouch() && !view.isAttached(backend) && own.streamsFrom(view.primary())) {
             upkeep.recordIs(recordForAttachment());
@@ -245,8 +242,11 @@ final class StandbySupervisor implements AutoCloseable {
         } else if (own.is(Report.State.PRIMARY) && database.wasToldToPromote() && isAnyHostLost()) {
             inherited.ifPresent(it -> it.begin(own.timeline()));
         }
+        StandbyActions.Basis basis =
+                new StandbyActions.Basis(own, source.report(), source.history(), failoverOrders);
+        repairs.updatePromotionNote(basis);
         if (!maintenance || own.streamsFrom(view.primary())) {
-            repairs.removeStartOverrides(own, source.history());
+            repairs.removeStartOverrides(basis);
             repairs.repairWal(own);
         }
         Object seen = List.of(view, own.state(), own.receiver().source());
@@ -254,14 +254,25 @@ final class StandbySupervisor implements AutoCloseable {
             lastSeen = seen;
             changedAt = System.nanoTime();
         }
-        StandbyActions.Basis basis =
-                new StandbyActions.Basis(own, source.report(), source.history(), failoverOrders);
         repairs.keepFailoverSlots(view, basis);
+        if (!maintenance) {
+            repairs.disconnectIfDiverged(basis);
+        }
         if (step == Upkeep.Step.REST && !maintenance && view.inTouch()) {
             repairs.releaseFormerSlot(own, view.primary());
         } else if (step != Upkeep.Step.REST && !closed) {
             take(step, basis);
         }
+    }
+
+    /// A primary whose promotion has not been verified is treated as if it did not answer.
+    private Reply inspectPrimary(ClusterView view, Report own) {
+        Reply none = Reply.of(Report.unknown(-1));
+        if (!upkeep.needsPrimary(view, own)) {
+            return none;
+        }
+        Reply source = databases.send(Order.of(Order.Kind.INSPECT, view.primary()));
+        return databases.epochs().admits(own, source.report()) ? source : none;
     }
 
     /// A former primary whose host is alive archives its own WAL, and two hosts should not store the same file at once.
@@ -330,24 +341,15 @@ final class StandbySupervisor implements AutoCloseable {
         }
     }
 
-    /// This node's copy of the record can be outdated, so a majority is asked before WAL is discarded.
+    /// A server that is left to an operator is started, so that its data can be saved.
     private void requireNoLoss(StandbyActions.Basis basis) throws StepFailure {
-        if (basis.own().is(Report.State.AWAITS_COPY) || !databases.records().isRelevant()) {
-            return;
-        }
-        ClusterRecord record = databases.records().read();
-        Report primary = databases.look(basis.primary().backend());
-        if (!primary.is(Report.State.PRIMARY)) {
-            throw StepFailure.of(
-                    "the server is left as it is, because the primary no longer answers");
-        }
-        Trouble loss =
-                Rollback.ofStandby(
-                        record.isUnknown() ? databases.records().local() : record,
-                        basis.own(),
-                        primary);
-        if (!loss.isNone()) {
-            throw new StepFailure(loss);
+        try {
+            new RepairCheck(database, databases, cluster).requireNoLoss(basis);
+        } catch (StepFailure e) {
+            if (e.trouble().code() == Trouble.Code.HAS_LOST_COMMITS) {
+                repairs.startAfterFailure();
+            }
+            throw e;
         }
     }
 

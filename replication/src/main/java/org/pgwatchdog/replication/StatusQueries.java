@@ -26,10 +26,10 @@ import org.pgwatchdog.session.SessionException;
 
 /// Asks a running server what it is, with SQL that PostgreSQL 12 to 18 understand and that `pg_monitor` may send. Thread-safe.
 final class StatusQueries {
-    /// The startup process has replayed all that there is, and waits for more.
+    /// The startup process has replayed all that it can, and waits for more.
     private static final String WAITS =
             "EXISTS (SELECT FROM pg_stat_activity WHERE backend_type = 'startup' AND wait_event IN"
-                    + " ('RecoveryWalAll', 'RecoveryWalStream', 'RecoveryRetrieveRetryInterval'%s))";
+                    + " ('RecoveryWalAll', 'RecoveryWalStream', 'RecoveryRetrieveRetryInterval'))";
 
     /// The checkpointer processes a reload only before these two waits. PostgreSQL 12 and 13 do not show the second.
     private static final String CHECKPOINTER_IS_BUSY =
@@ -107,6 +107,7 @@ final class StatusQueries {
                 """),
         PAUSED("CASE WHEN standby THEN pg_is_wal_replay_paused() END"),
         DELAYED("standby AND current_setting('recovery_min_apply_delay') <> '0'"),
+        USES_ARCHIVE("standby AND current_setting('restore_command') <> ''"),
         COMMIT_SETTINGS(CommitSettings.FINGERPRINT),
         CONFIRMING_STANDBYS(
                 "(SELECT count(*) FROM pg_stat_get_wal_senders() WHERE sync_state IN ('sync', 'quorum'))"),
@@ -160,9 +161,7 @@ final class StatusQueries {
                                 CASE WHEN pg_last_wal_receive_lsn() IS NOT NULL OR %s THEN 'ABSENT' ELSE 'REPLAYS_FILES' END) END AS receiver_activity
                             FROM (SELECT pg_is_in_recovery() AS standby OFFSET 0) role OFFSET 0) receiver OFFSET 0) server\
                             """
-                                    .formatted(
-                                            WalReceiverProcess.AWAITS_UPSTREAM,
-                                            WAITS.formatted("")));
+                                    .formatted(WalReceiverProcess.AWAITS_UPSTREAM, WAITS));
 
     private static final String RECORDED =
             "SELECT timeline_id, checkpoint_lsn - '0/0', min_recovery_end_timeline, min_recovery_end_lsn - '0/0'"
@@ -268,6 +267,9 @@ final class StatusQueries {
         }
         if (Column.DELAYED.isTrue(row)) {
             flags.add(Flag.DELAYED);
+        }
+        if (Column.USES_ARCHIVE.isTrue(row)) {
+            flags.add(Flag.USES_ARCHIVE);
         }
         if (replaysFiles(row)) {
             flags.add(Flag.REPLAYS_FILES);
@@ -398,11 +400,21 @@ final class StatusQueries {
         return Long.parseLong(digits, 16);
     }
 
-    /// Whether a standby has nothing to replay at the moment. It may also have stopped at a damaged record, or be delaying one.
-    boolean isReplayIdle() throws SessionException {
+    /// Whether a standby has replayed its WAL up to this LSN, and every later record that it can replay. A startup process that waits
+    /// for WAL proves nothing by itself, because it also does so at a damaged record.
+    boolean hasReplayed(long lsn) throws SessionException {
         return isTrue(
-                "SELECT pg_last_wal_replay_lsn() = pg_last_wal_receive_lsn() OR "
-                        + WAITS.formatted(", 'RecoveryApplyDelay'"));
+                "SELECT replayed - '0/0' >= "
+                        + lsn
+                        + " AND (replayed >= coalesce(pg_last_wal_receive_lsn(), replayed) OR "
+                        + WAITS
+                        + ") FROM pg_last_wal_replay_lsn() replayed");
+    }
+
+    /// Whether a standby is waiting for its `recovery_min_apply_delay`, which a promotion ends.
+    boolean delaysReplay() throws SessionException {
+        return isTrue(
+                "SELECT EXISTS (SELECT FROM pg_stat_activity WHERE wait_event = 'RecoveryApplyDelay')");
     }
 
     boolean isPrimary() throws SessionException {

@@ -10,7 +10,9 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.pgwatchdog.command.time.Task;
+import org.pgwatchdog.command.time.TimeLimit;
 import org.pgwatchdog.database.LocalServer;
+import org.pgwatchdog.replication.epoch.FullRecord;
 import org.pgwatchdog.replication.rules.ClusterRecord;
 import org.pgwatchdog.replication.rules.ClusterView;
 import org.pgwatchdog.replication.rules.Confirmations;
@@ -37,6 +39,9 @@ final class SynchronousKeeper implements AutoCloseable {
     /// How often the copies of the record are compared, so that a member that has lost its copy gets it back.
     private static final Duration REFRESH = Duration.ofMinutes(1);
 
+    /// How often the members are asked whether they support epochs, as long as one does not.
+    private static final Duration FORMAT_REVIEW = Duration.ofSeconds(5);
+
     /// Writes a commit record if a commit waits for a standby. The query itself waits neither for the disk nor for a standby.
     private static final String WRITE_IF_COMMITS_WAIT =
             "SELECT set_config('synchronous_commit', 'off', true), txid_current()"
@@ -48,6 +53,7 @@ final class SynchronousKeeper implements AutoCloseable {
     private final RecordStore records;
     private final BlockedPort blockedPort;
     private final FormerPrimary formerPrimary;
+    private final CommitWaitCheck commitWait;
     private final Cluster cluster;
     private final FailoverLimits limits;
     private final Map<Integer, String> names;
@@ -71,6 +77,11 @@ final class SynchronousKeeper implements AutoCloseable {
     /// The primary's setting in the previous round.
     private String lastSetting = "";
 
+    /// The setting that [#rules] have last had written; null if there is none.
+    private @Nullable String configured;
+
+    private TimeLimit untilFormatReview = new TimeLimit(Duration.ZERO);
+
     private ClusterView refreshedFor = ClusterView.OUT_OF_TOUCH;
     private long refreshedAt = started;
     private String told = "";
@@ -92,6 +103,7 @@ final class SynchronousKeeper implements AutoCloseable {
         this.backend = database.member().backend();
         this.blockedPort = new BlockedPort(databases, backend, names.keySet());
         this.formerPrimary = new FormerPrimary(database, databases, cluster);
+        this.commitWait = new CommitWaitCheck(database.sql());
         this.thread =
                 Thread.ofPlatform().daemon().name("synchronous-" + backend).unstarted(this::run);
     }
@@ -149,14 +161,20 @@ final class SynchronousKeeper implements AutoCloseable {
             rules = null;
             return CALM;
         }
+        if (!isPromotionVerified()) {
+            return BRIEF.multipliedBy(5);
+        }
         SynchronousSet current = rules;
         if (current == null || current.timeline() != own.get().timeline()) {
             current = new SynchronousSet(backend, limits, names, Polling.since(started), own.get());
             rules = current;
             requested.clear();
+            configured = null;
             lastSetting = own.get().setting();
         }
         releaseCommits(own.get().setting());
+        verifyCommitsWait(current, own.get(), failoverOrders);
+        reviewFormat();
         current.noteCopy(records.local());
         current.maintenanceIs(cluster.isInMaintenance());
         cluster.evidence().map(EvidenceSource::last).ifPresent(current::evidenceIs);
@@ -168,6 +186,73 @@ final class SynchronousKeeper implements AutoCloseable {
         return formerPrimary.postpones(step, own.get())
                 ? BRIEF
                 : take(current, step, failoverOrders);
+    }
+
+    /// Completes the promotion of this server if the leader has not done so. Until then, the record and the setting stay as they are.
+    private boolean isPromotionVerified() {
+        FullRecord record = records.known();
+        if (!record.epoch().awaitsVerificationOf(backend)) {
+            return true;
+        }
+        Report own = database.report();
+        if (!own.is(Report.State.PRIMARY)) {
+            return false;
+        }
+        if (cluster.isInMaintenance() && !record.epoch().isReachedBy(own)) {
+            FullRecord _ =
+                    records.replace(record, record.accepting(record.base().accepting(own, names)));
+            return false;
+        }
+        try {
+            FullRecord _ = databases.epochs().verify(record, record.epoch(), own);
+            return true;
+        } catch (StepFailure e) {
+            tell(true, "cannot have standbys yet: " + e.trouble().cause());
+            return false;
+        }
+    }
+
+    /// The running value does not show what the next reload will do, or whether PostgreSQL acts on it.
+    private void verifyCommitsWait(SynchronousSet current, Confirmations own, long failoverOrders)
+            throws StepFailure {
+        String setting = configured;
+        if (setting == null || setting.isEmpty()) {
+            return;
+        }
+        if (hasLost(setting)) {
+            current.commitsMayNotHaveWaited();
+            tell(
+                    true,
+                    "has lost the managed synchronous_standby_names from postgresql.auto.conf: writing it again");
+            configure(current, setting, failoverOrders);
+        }
+        if (commitWait.findsFault(own) && !records.local().standbys().isEmpty()) {
+            tell(
+                    true,
+                    "has acknowledged a commit that no standby had, probably because a diverged server has connected under a standby's name: switching to a new WAL segment, in which commits wait again");
+            current.commitsMayNotHaveWaited();
+            Reply _ = databases.epochs().leaveSegment(backend).orThrow();
+        }
+    }
+
+    /// A file that cannot be read must not keep the record from being updated. A reload would not apply it either.
+    private boolean hasLost(String setting) {
+        try {
+            return server.lacksSynchronousStandbys(setting);
+        } catch (IOException e) {
+            LOG.debug("could not read the settings of backend {}", backend, e);
+            return false;
+        }
+    }
+
+    private void reviewFormat() {
+        if (untilFormatReview.spent()
+                && records.local().primary() == backend
+                && configured != null) {
+            untilFormatReview =
+                    new TimeLimit(records.known().epoch().isStored() ? REFRESH : FORMAT_REVIEW);
+            boolean _ = Task.tryRun("cluster-record-format", 2, records::reviewFormat);
+        }
     }
 
     /// PostgreSQL applies a new setting to the waiting commits only when a standby next reports its position. Without new WAL, that
@@ -223,7 +308,10 @@ final class SynchronousKeeper implements AutoCloseable {
                 view.primary() >= 0
                         && own.streamsFrom(view.primary())
                         && record.primary() != backend;
-        if (follows && (!prepared || !own.server().synchronousNames().equals(setting))) {
+        if (follows
+                && (!prepared
+                        || !own.server().synchronousNames().equals(setting)
+                        || hasLost(setting))) {
             database.change(() -> server.manageSynchronousStandbys(setting));
             prepared = true;
         }
@@ -256,26 +344,44 @@ final class SynchronousKeeper implements AutoCloseable {
             tell(true, "cannot be reached from the other hosts; its commits wait for the failover");
             return BRIEF;
         }
-        ClusterRecord result = records.replace(expected, next);
+        ClusterRecord result =
+                records.change(next, latest -> changed(latest, expected, next)).base();
         current.stored(result);
         tellRecord(result, result.equals(next));
         return result.isUnknown() ? CALM : Duration.ZERO;
     }
 
-    /// A failover that has begun meanwhile relies on the setting that it has seen.
+    /// In maintenance mode, a primary or timeline that no failover has chosen is the operator's choice.
+    private FullRecord changed(FullRecord latest, ClusterRecord expected, ClusterRecord next) {
+        if (!latest.base().equals(expected) || latest.epoch().awaitsVerificationOf(backend)) {
+            return latest;
+        }
+        FullRecord result = latest.followedBy(next);
+        return cluster.isInMaintenance() && !result.epoch().equals(latest.epoch())
+                ? latest.accepting(next)
+                : result;
+    }
+
     private void configure(SynchronousSet current, String setting, long failoverOrders)
             throws StepFailure {
+        configured = null;
         try {
-            database.change(() -> {
-                if (database.failoverOrders() != failoverOrders) {
-                    throw new IOException("a failover has begun");
-                }
-                server.manageSynchronousStandbys(setting);
-            });
+            write(setting, failoverOrders);
+            configured = setting;
         } catch (StepFailure e) {
             current.configureFailed();
             throw e;
         }
+    }
+
+    /// A failover that has begun meanwhile relies on the setting that it has seen.
+    private void write(String setting, long failoverOrders) throws StepFailure {
+        database.change(() -> {
+            if (database.failoverOrders() != failoverOrders) {
+                throw new IOException("a failover has begun");
+            }
+            server.manageSynchronousStandbys(setting);
+        });
     }
 
     private void checkpoint() {
@@ -327,6 +433,7 @@ final class SynchronousKeeper implements AutoCloseable {
     @Override
     public void close() {
         closed = true;
+        commitWait.close();
         hurry();
     }
 }

@@ -11,6 +11,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.pgwatchdog.command.progress.LongStep;
+import org.pgwatchdog.replication.epoch.Terms;
 import org.pgwatchdog.replication.rules.Trouble;
 import org.pgwatchdog.session.LoginTarget;
 import org.pgwatchdog.session.testing.BusyCheckpointer;
@@ -54,11 +55,11 @@ class CheckpointsTest {
         trio.sql(0, fill);
         String first = trio.sql(0, segment);
 
-        checkpoints.switchWal();
+        checkpoints.switchWal(false);
         assertThat(trio.sql(0, segment)).isEqualTo(first);
 
         trio.sql(0, fill);
-        checkpoints.switchWal();
+        checkpoints.switchWal(false);
         assertThat(trio.sql(0, segment)).isGreaterThan(first);
     }
 
@@ -69,10 +70,16 @@ class CheckpointsTest {
                         trio.limits,
                         trio.plan().members().getFirst(),
                         Optional.of(trio.server(0)))) {
-            Reply reply = database.carryOut(Order.checkpoint(0));
+            Reply reply = database.carryOut(Order.checkpoint(0), Terms.NONE, () -> {});
             assertThat(reply.failure()).isEqualTo(Trouble.NONE);
             assertThat(reply.bytes()).isZero();
-            assertThat(database.carryOut(Order.of(Order.Kind.CHECKPOINT, 0)).bytes()).isPositive();
+            assertThat(
+                            database.carryOut(
+                                            Order.of(Order.Kind.CHECKPOINT, 0),
+                                            Terms.NONE,
+                                            () -> {})
+                                    .bytes())
+                    .isPositive();
         }
     }
 }

@@ -11,6 +11,9 @@ import java.util.OptionalInt;
 import java.util.OptionalLong;
 import org.junit.jupiter.api.Test;
 import org.pgwatchdog.database.WalPosition;
+import org.pgwatchdog.replication.report.Measurements;
+import org.pgwatchdog.replication.report.WalEnd;
+import org.pgwatchdog.replication.rules.Details;
 import org.pgwatchdog.replication.rules.Report;
 import org.pgwatchdog.replication.rules.Succession;
 import org.pgwatchdog.replication.rules.Trouble;
@@ -33,26 +36,66 @@ class PromotionLogTest {
                 Trouble.NONE);
     }
 
+    private static Report promotedAt(long switchPoint) {
+        return new Report(
+                1,
+                Report.State.PRIMARY,
+                "1",
+                new WalPosition(2, 0x100),
+                Report.Server.UNKNOWN,
+                Trouble.NONE,
+                Details.NONE.withHistory(List.of(new WalPosition(1, switchPoint))));
+    }
+
+    private static Report readFromDisk(Report report) {
+        return report.with(
+                Details.NONE.with(
+                        Measurements.NONE.with(new WalEnd(report.position().offset(), false))));
+    }
+
+    @Test
+    void nothingIsClaimedIfTheNewTimelineBeginsTooEarly() {
+        Report successor = readFromDisk(standby(1, 0x20));
+        log.promoting(successor, Map.of(0, Report.unknown(0), 1, successor), 0, true);
+        log.done(promotedAt(0x18));
+        assertThat(events.get(1)).startsWith("the amount of lost WAL is unknown");
+        assertThat(events).endsWith("commits kept: false");
+    }
+
+    @Test
+    void nothingIsClaimedIfAPositionIsKnownOnlyFromSql() {
+        Report successor = readFromDisk(standby(1, 0x20));
+        log.promoting(
+                successor,
+                Map.of(0, Report.unknown(0), 1, successor, 2, standby(2, 0x10)),
+                0,
+                true);
+        log.done(promotedAt(0x20));
+        assertThat(events).endsWith("commits kept: false");
+    }
+
     @Test
     void theLossIsUnknownIfTheOldPrimaryDoesNotRespond() {
         Map<Integer, Report> reports =
                 Map.of(0, Report.unknown(0), 1, standby(1, 0x20), 2, standby(2, 0x10));
         log.promoting(standby(1, 0x20), reports, 0, false);
         log.promoting(standby(1, 0x20), reports, 0, false);
-        assertThat(events).hasSize(2);
-        assertThat(events.getFirst()).startsWith("the amount of lost WAL is unknown");
+        assertThat(events).hasSize(1);
         assertThat(events.getLast())
                 .isEqualTo(
                         "promoting backend 1 at LSN 0/20 on timeline 1, because it has the most WAL");
-        log.done(1);
+        log.done(promotedAt(0x20));
+        assertThat(events.get(1)).startsWith("the amount of lost WAL is unknown");
         assertThat(events).endsWith("commits kept: false");
     }
 
     @Test
     void noAcknowledgedCommitIsLostIfTheSuccessorIsProvenToHaveThem() {
-        log.promoting(standby(1, 0x20), Map.of(0, Report.unknown(0), 1, standby(1, 0x20)), 0, true);
-        assertThat(events.getFirst()).startsWith("no acknowledged commit is lost");
-        log.done(1);
+        Report successor = readFromDisk(standby(1, 0x20));
+        log.promoting(successor, Map.of(0, Report.unknown(0), 1, successor), 0, true);
+        assertThat(events).as("before the verification").hasSize(1);
+        log.done(promotedAt(0x20));
+        assertThat(events.get(1)).startsWith("no acknowledged commit is lost");
         assertThat(events).endsWith("commits kept: true");
     }
 
@@ -64,7 +107,7 @@ class PromotionLogTest {
 
     @Test
     void aPrimaryThatWasNotPromotedHereIsNoChange() {
-        log.done(1);
+        log.done(promotedAt(0x20));
         assertThat(events).isEmpty();
     }
 
@@ -112,7 +155,7 @@ class PromotionLogTest {
         Map<Integer, Report> reports = Map.of(0, old, 1, standby(1, 0x20));
         promotion.start(reports);
         promotion.promoting(standby(1, 0x20), reports, lossBytes, false);
-        promotion.done(1);
+        promotion.done(promotedAt(0x20));
         Optional<PromotionSummary> read =
                 PromotionSummary.read(
                         texts.getOrDefault(PromotionEvent.PROMOTION_STARTED, ""),

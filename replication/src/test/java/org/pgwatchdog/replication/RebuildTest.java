@@ -34,9 +34,7 @@ class RebuildTest {
             request(trio, Order.Kind.DISCARD_AND_COPY, 1, false);
             String sender = suspendBackup(trio);
             assertThat(trio.data(1).resolve("base")).doesNotExist();
-            assertThat(trio.copies.get(0).record().standbys())
-                    .as("SAFETY: the record")
-                    .containsExactly(2);
+            assertThat(trio.record().base().standbys()).as("SAFETY: the record").containsExactly(2);
             trio.sh("! pg_ctl -D d1 -w -l log1 start");
             trio.sql(0, "INSERT INTO written VALUES (1)");
             restart(trio, 1, trio.rebuild);

@@ -11,6 +11,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.pgwatchdog.replication.epoch.FullCopy;
+import org.pgwatchdog.replication.epoch.FullRecord;
+import org.pgwatchdog.replication.member.FullMember;
 import org.pgwatchdog.replication.rules.ClusterRecord;
 import org.pgwatchdog.replication.rules.RecordCopy;
 import org.pgwatchdog.replication.rules.SynchronousMode;
@@ -19,7 +22,8 @@ import org.pgwatchdog.replication.rules.SynchronousMode;
 class RecordStoreTest {
     private static final ClusterRecord FIRST = ClusterRecord.NONE.writtenBy(0, 1, Set.of(1, 2));
 
-    private final Map<Integer, RecordCopy> copies = new ConcurrentHashMap<>();
+    private final Map<Integer, FullCopy> copies = new ConcurrentHashMap<>();
+    private final Set<Integer> ofEarlierRelease = ConcurrentHashMap.newKeySet();
     private final Set<Integer> down = ConcurrentHashMap.newKeySet();
 
     @Test
@@ -44,7 +48,7 @@ class RecordStoreTest {
         writeFirst();
         down.add(2);
         ClusterRecord alone = store(0).replace(FIRST, FIRST.writtenBy(0, 1, Set.of()));
-        copies.put(2, RecordCopy.proposal(new RecordCopy.Ballot(1, 0), FIRST));
+        copies.put(2, FullCopy.proposal(new RecordCopy.Ballot(1, 0), FullRecord.of(FIRST)));
         copies.remove(1);
         down.add(0);
         down.remove(2);
@@ -88,6 +92,38 @@ class RecordStoreTest {
         assertThat(store(1).update(record -> record.withDetached(2, false))).isFalse();
     }
 
+    @Test
+    void epochsExistOnlyWhileAllMembersSupportThem() {
+        ofEarlierRelease.add(2);
+        writeFirst();
+        assertThat(epochAfterReview()).isZero();
+
+        ofEarlierRelease.clear();
+        down.add(2);
+        assertThat(epochAfterReview()).as("a member is down").isZero();
+
+        down.clear();
+        long first = epochAfterReview();
+        assertThat(first).isPositive();
+        down.add(2);
+        assertThat(store(1).update(record -> record.withDetached(2, true))).isTrue();
+        assertThat(epochAfterReview()).isEqualTo(first);
+
+        ofEarlierRelease.add(2);
+        down.clear();
+        assertThat(epochAfterReview()).as("after a downgrade").isZero();
+
+        ofEarlierRelease.clear();
+        assertThat(epochAfterReview()).isGreaterThan(first);
+    }
+
+    private long epochAfterReview() {
+        RecordStore store = store(0);
+        store.read();
+        store.reviewFormat();
+        return store.readFull().epoch().number();
+    }
+
     private void writeFirst() {
         down.clear();
         assertThat(store(0).replace(ClusterRecord.NONE, FIRST)).isEqualTo(FIRST);
@@ -95,23 +131,25 @@ class RecordStoreTest {
     }
 
     private RecordCopy copy(int id) {
-        return copies.getOrDefault(id, RecordCopy.BLANK);
+        return copies.getOrDefault(id, FullCopy.BLANK).base();
     }
 
     private RecordStore store(int id) {
         return new RecordStore(
                 () -> IntStream.range(0, 3).mapToObj(this::member).toList(),
-                () -> copy(id),
+                () -> copies.getOrDefault(id, FullCopy.BLANK),
                 SynchronousMode.ON);
     }
 
     private RecordMember member(int id) {
-        return request -> {
-            if (down.contains(id)) {
-                throw new IOException("member " + id + " is down");
-            }
-            return copies.compute(
-                    id, (_, copy) -> (copy == null ? RecordCopy.BLANK : copy).after(request));
-        };
+        FullMember member =
+                request -> {
+                    if (down.contains(id)) {
+                        throw new IOException("member " + id + " is down");
+                    }
+                    return copies.compute(
+                            id, (_, copy) -> (copy == null ? FullCopy.BLANK : copy).after(request));
+                };
+        return ofEarlierRelease.contains(id) ? member::exchange : member;
     }
 }

@@ -30,7 +30,7 @@ class RestoredServerTest {
     }
 
     private static ClusterRecord record(Trio trio) {
-        return trio.copies.get(0).record();
+        return trio.record().base();
     }
 
     /// Commits the row 1 after some WAL, and waits until the bound includes it.

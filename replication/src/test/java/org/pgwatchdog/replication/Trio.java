@@ -25,6 +25,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.IntConsumer;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.awaitility.core.ConditionTimeoutException;
@@ -32,11 +33,14 @@ import org.pgwatchdog.command.time.Waits;
 import org.pgwatchdog.database.LocalServer;
 import org.pgwatchdog.database.Upstream;
 import org.pgwatchdog.database.rebuild.RebuildOptions;
+import org.pgwatchdog.replication.epoch.FullCopy;
+import org.pgwatchdog.replication.epoch.FullRecord;
+import org.pgwatchdog.replication.epoch.Terms;
+import org.pgwatchdog.replication.member.FullMember;
 import org.pgwatchdog.replication.rules.ClusterRecord;
 import org.pgwatchdog.replication.rules.ClusterView;
 import org.pgwatchdog.replication.rules.FailoverLimits;
 import org.pgwatchdog.replication.rules.Forecast;
-import org.pgwatchdog.replication.rules.RecordCopy;
 import org.pgwatchdog.replication.rules.Report;
 import org.pgwatchdog.replication.rules.Trouble;
 import org.pgwatchdog.replication.slots.SlotPolicy;
@@ -90,6 +94,9 @@ final class Trio implements AutoCloseable {
 
     volatile IntConsumer beforePromotion = _ -> {};
 
+    /// Runs before the leader gets the reply to a promotion on another node, and can replace that reply.
+    volatile UnaryOperator<Reply> afterPromotion = reply -> reply;
+
     /// How many more times the leader reports that its Pgpool-II is still changing its backends.
     final AtomicInteger poolBehind = new AtomicInteger();
 
@@ -100,7 +107,7 @@ final class Trio implements AutoCloseable {
     FailoverLimits limits = FailoverLimits.NONE;
 
     /// Each node's copy of the cluster record. It outlasts the node, as a file would.
-    final Map<Integer, RecordCopy> copies = new ConcurrentHashMap<>();
+    final Map<Integer, FullCopy> copies = new ConcurrentHashMap<>();
 
     private final Path programs = programs();
     private final Path home = ServerDirectories.create("pgwatchdog-trio");
@@ -272,10 +279,15 @@ final class Trio implements AutoCloseable {
         until(
                 "the record of backend " + backend + " with " + List.of(standbys),
                 () -> {
-                    ClusterRecord record = copies.getOrDefault(0, RecordCopy.BLANK).record();
+                    ClusterRecord record = record().base();
                     return record.primary() == backend
                             && record.standbys().equals(Set.of(standbys));
                 });
+    }
+
+    /// The leader's copy of the cluster record.
+    FullRecord record() {
+        return copies.getOrDefault(0, FullCopy.BLANK).record();
     }
 
     void startNode(int id) {
@@ -482,13 +494,13 @@ final class Trio implements AutoCloseable {
                 """);
     }
 
-    private RecordMember member(int id) {
+    private FullMember member(int id) {
         return request -> {
             if (!nodes.containsKey(id)) {
                 throw new IOException("node " + id + " does not run");
             }
             return copies.compute(
-                    id, (_, copy) -> (copy == null ? RecordCopy.BLANK : copy).after(request));
+                    id, (_, copy) -> (copy == null ? FullCopy.BLANK : copy).after(request));
         };
     }
 
@@ -552,6 +564,11 @@ final class Trio implements AutoCloseable {
 
         @Override
         public Optional<Reply> send(Order order) {
+            return send(order, Terms.NONE);
+        }
+
+        @Override
+        public Optional<Reply> send(Order order, Terms terms) {
             if (order.kind() == Order.Kind.IS_LEAVING && shuttingDown.contains(order.backend())) {
                 return Optional.of(Reply.done(order.backend(), "leaving"));
             }
@@ -559,8 +576,10 @@ final class Trio implements AutoCloseable {
                 boolean _ = Waits.sleep(Duration.ofMillis(2500));
                 return Optional.of(Reply.failed(order.backend(), "no answer"));
             }
-            return Optional.ofNullable(nodes.get(order.kind().isForLeader() ? 0 : order.backend()))
-                    .flatMap(node -> node.answer(order));
+            Optional<Reply> reply =
+                    Optional.ofNullable(nodes.get(order.kind().isForLeader() ? 0 : order.backend()))
+                            .flatMap(node -> node.answer(order, terms));
+            return order.kind() == Order.Kind.PROMOTE ? reply.map(afterPromotion) : reply;
         }
 
         @Override
@@ -583,12 +602,12 @@ final class Trio implements AutoCloseable {
 
         @Override
         public List<RecordMember> recordMembers() {
-            return ALL.stream().map(Trio.this::member).toList();
+            return ALL.stream().<RecordMember>map(Trio.this::member).toList();
         }
 
         @Override
-        public RecordCopy localRecord() {
-            return copies.getOrDefault(id, RecordCopy.BLANK);
+        public FullCopy localFullRecord() {
+            return copies.getOrDefault(id, FullCopy.BLANK);
         }
 
         @Override

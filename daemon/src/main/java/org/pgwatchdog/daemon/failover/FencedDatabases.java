@@ -391,9 +391,9 @@ public final class FencedDatabases
         allowGranted();
     }
 
-    /// An internal error is logged by the task, and must not keep the primary suspended.
+    /// An internal error is logged by the task. The primary then counts as replaced, so that a failover compares it with the others.
     private void compareWithRecord(int backend) {
-        boolean replaced = false;
+        boolean replaced = true;
         try {
             replaced = wasReplaced.test(backend);
         } finally {

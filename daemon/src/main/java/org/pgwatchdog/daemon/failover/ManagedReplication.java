@@ -105,7 +105,8 @@ public final class ManagedReplication implements ReplicationAccess, AutoCloseabl
         replication.changed();
     }
 
-    private Optional<Reply> answer(NodeId peer, Order order) {
+    private Optional<Reply> answer(NodeId peer, OrderJson.Request request) {
+        Order order = request.order();
         if (order.kind().isOfFailover() && !cluster.mayFailOver(peer)) {
             return Optional.of(
                     Reply.failed(
@@ -120,7 +121,7 @@ public final class ManagedReplication implements ReplicationAccess, AutoCloseabl
             case EXPECT_RESTART -> Optional.of(cluster.restarts().receive(order.backend()));
             case BEGIN_MAINTENANCE, END_MAINTENANCE, MAINTENANCE_STATE ->
                     Optional.of(maintenance().answer(order));
-            default -> replication.answer(order);
+            default -> replication.answer(order, request.terms());
         };
     }
 
@@ -267,10 +268,13 @@ public final class ManagedReplication implements ReplicationAccess, AutoCloseabl
             return Optional.empty();
         }
         int backend = local.iterator().next();
+        Report report = replication.reportOrLastAnswer(backend);
         // The permit is read last, because it may expire while the server is asked.
         return Optional.of(
                 new ServerRole(
-                        replication.reportOrLastAnswer(backend),
+                        replication.awaitsVerification(report)
+                                ? report.with(Report.State.PROMOTING)
+                                : report,
                         cluster.view(),
                         cluster.localRecord().record(),
                         permitted.apply(backend),

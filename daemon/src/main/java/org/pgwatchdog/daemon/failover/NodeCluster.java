@@ -44,6 +44,8 @@ import org.pgwatchdog.replication.PromotionEvent;
 import org.pgwatchdog.replication.PromotionSummary;
 import org.pgwatchdog.replication.RecordMember;
 import org.pgwatchdog.replication.Reply;
+import org.pgwatchdog.replication.epoch.FullCopy;
+import org.pgwatchdog.replication.epoch.Terms;
 import org.pgwatchdog.replication.rules.ClusterView;
 import org.pgwatchdog.replication.rules.RecordCopy;
 
@@ -226,6 +228,11 @@ final class NodeCluster implements Cluster, Nodes {
 
     @Override
     public Optional<Reply> send(Order order) {
+        return send(order, Terms.NONE);
+    }
+
+    @Override
+    public Optional<Reply> send(Order order, Terms terms) {
         Optional<ClusterSnapshot> now = snapshot();
         if (now.isEmpty()) {
             return Optional.empty();
@@ -241,7 +248,14 @@ final class NodeCluster implements Cluster, Nodes {
                 continue;
             }
             try {
-                return Optional.of(await(node.peers().send(id, OrderJson.REQUEST, order), order));
+                return Optional.of(
+                        await(
+                                node.peers()
+                                        .send(
+                                                id,
+                                                OrderJson.REQUEST,
+                                                new OrderJson.Request(order, terms)),
+                                order));
             } catch (RequestFailure e) {
                 if (e.reason() == Reason.INTERRUPTED) {
                     return failed(order, e);
@@ -257,14 +271,15 @@ final class NodeCluster implements Cluster, Nodes {
 
     @Override
     public Optional<Reply> ask(NodeId id, Order order) {
-        return replyTo(order, node.peers().send(id, OrderJson.REQUEST, order));
+        return replyTo(
+                order, node.peers().send(id, OrderJson.REQUEST, new OrderJson.Request(order)));
     }
 
     @Override
     public List<Reply> askOthers(Order order) {
         List<NodeId> others =
                 nodes().stream().filter(id -> !isLocal(id) && isReachable(id)).toList();
-        return node.peers().askAll(others, OrderJson.REQUEST, order).stream()
+        return node.peers().askAll(others, OrderJson.REQUEST, new OrderJson.Request(order)).stream()
                 .flatMap(pending -> replyTo(order, pending).stream())
                 .toList();
     }
@@ -463,6 +478,11 @@ final class NodeCluster implements Cluster, Nodes {
 
     @Override
     public RecordCopy localRecord() {
+        return localFullRecord().base();
+    }
+
+    @Override
+    public FullCopy localFullRecord() {
         return node.records().local();
     }
 

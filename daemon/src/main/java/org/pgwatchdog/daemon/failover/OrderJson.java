@@ -5,6 +5,7 @@ import com.google.gson.GsonBuilder;
 import com.google.gson.JsonDeserializer;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonNull;
+import com.google.gson.JsonObject;
 import com.google.gson.JsonParseException;
 import com.google.gson.JsonParser;
 import com.google.gson.JsonSerializer;
@@ -16,6 +17,7 @@ import org.pgwatchdog.daemon.peer.RequestType.Codec;
 import org.pgwatchdog.daemon.peer.RequestType.Tls;
 import org.pgwatchdog.replication.Order;
 import org.pgwatchdog.replication.Reply;
+import org.pgwatchdog.replication.epoch.Terms;
 import org.pgwatchdog.replication.planned.UnknownRequest;
 import org.pgwatchdog.replication.report.Measurements;
 import org.pgwatchdog.replication.rules.Details;
@@ -35,14 +37,38 @@ public final class OrderJson {
 
     /// The request that carries an order. It has no prefix, so it also receives the requests of unknown types. An empty reply
     /// means that the node is not responsible for the order.
-    static final RequestType<Order, Reply> REQUEST =
+    static final RequestType<Request, Reply> REQUEST =
             new RequestType<>(
                     "",
-                    new Codec<>(order -> of(order).toString(), text -> order(parse(text))),
+                    new Codec<>(Request::text, Request::parse),
                     new Codec<>(reply -> of(reply).toString(), text -> reply(parse(text))),
                     failure -> of(Reply.failed(-1, failure.causeMessage())).toString(),
-                    order -> order.kind().totalLimit(),
+                    request -> request.order().kind().totalLimit(),
                     Tls.OPTIONAL);
+
+    /// An order with its conditions, which are a further member of the order's JSON object.
+    record Request(Order order, Terms terms) {
+        private static final String TERMS = "terms";
+
+        Request(Order order) {
+            this(order, Terms.NONE);
+        }
+
+        private String text() {
+            JsonObject json = of(order).getAsJsonObject();
+            if (!terms.equals(Terms.NONE)) {
+                json.add(TERMS, GSON.toJsonTree(terms));
+            }
+            return json.toString();
+        }
+
+        private static Request parse(String text) {
+            JsonElement json = OrderJson.parse(text);
+            Order order = OrderJson.order(json);
+            JsonElement terms = json.getAsJsonObject().get(TERMS);
+            return new Request(order, terms == null ? Terms.NONE : read(terms, Terms.class));
+        }
+    }
 
     private OrderJson() {}
 

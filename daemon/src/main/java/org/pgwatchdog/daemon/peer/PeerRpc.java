@@ -34,7 +34,7 @@ final class PeerRpc {
     private static final int QUESTIONS_MAX = 1_024;
 
     /// Bytes of a question; a longer one stays unanswered.
-    static final int QUESTION_BYTES_MAX = 1 << 10;
+    static final int QUESTION_BYTES_MAX = 16 << 10;
 
     private final EventLoop loop;
     private final Kind kind;

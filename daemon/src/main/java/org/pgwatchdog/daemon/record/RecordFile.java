@@ -5,31 +5,37 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 import org.pgwatchdog.daemon.files.OwnFiles;
-import org.pgwatchdog.replication.RecordMember;
-import org.pgwatchdog.replication.rules.RecordCopy;
+import org.pgwatchdog.replication.epoch.FullCopy;
+import org.pgwatchdog.replication.member.FullMember;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// This node's copy of the cluster record, in `state_dir`. Thread-safe.
 ///
-/// The file has the line `pgwatchdog record 1` or `pgwatchdog record 2`, and one line in the form of [RecordCopy#format].
-final class RecordFile implements RecordMember {
+/// The file has the line `pgwatchdog record 1`, `pgwatchdog record 2` or `pgwatchdog record 3`, and the result of [FullCopy#format].
+/// It has the lowest format that can express the copy.
+final class RecordFile implements FullMember {
     private static final Logger LOG = LoggerFactory.getLogger(RecordFile.class);
     private static final String HEADER = "pgwatchdog record 1";
     private static final String HEADER_2 = "pgwatchdog record 2";
-    private static final List<String> READABLE_HEADERS = List.of(HEADER, HEADER_2);
-    private static final int FILE_BYTES_MAX = 4096;
+    private static final String HEADER_3 = "pgwatchdog record 3";
+
+    /// The number of lines in a file with each header.
+    private static final Map<String, Integer> LINES = Map.of(HEADER, 2, HEADER_2, 2, HEADER_3, 3);
+
+    private static final int FILE_BYTES_MAX = 64 << 10;
 
     /// How long a request waits for an earlier write. If the disk hangs, later requests fail instead of accumulating.
     private static final long LOCK_SECONDS = 2;
 
     private final Path file;
     private final ReentrantLock writing = new ReentrantLock();
-    private volatile RecordCopy copy = RecordCopy.BLANK;
+    private volatile FullCopy copy = FullCopy.BLANK;
 
     /// Reads the file. One that cannot be used counts as a lost copy, which the other members replace.
     ///
@@ -48,22 +54,23 @@ final class RecordFile implements RecordMember {
         }
     }
 
-    private static RecordCopy parse(String text) throws IOException {
+    private static FullCopy parse(String text) throws IOException {
         List<String> lines = text.lines().toList();
         return Optional.of(lines)
-                .filter(_ -> lines.size() == 2 && READABLE_HEADERS.contains(lines.getFirst()))
-                .flatMap(_ -> RecordCopy.parse(lines.getLast()))
+                .filter(_ ->
+                        !lines.isEmpty() && lines.size() == LINES.getOrDefault(lines.getFirst(), 0))
+                .flatMap(_ -> FullCopy.parse(String.join("\n", lines.subList(1, lines.size()))))
                 .orElseThrow(() -> new IOException("it is not in the format \"" + HEADER + "\""));
     }
 
     /// The copy as it is on the disk. Returns at once.
-    RecordCopy copy() {
+    FullCopy copy() {
         return copy;
     }
 
     @Override
-    public RecordCopy exchange(RecordCopy request) throws IOException {
-        RecordCopy before = copy;
+    public FullCopy exchangeFull(FullCopy request) throws IOException {
+        FullCopy before = copy;
         if (before.after(request).equals(before)) {
             return before;
         }
@@ -76,9 +83,14 @@ final class RecordFile implements RecordMember {
             throw new IOException("the daemon is stopping", e);
         }
         try {
-            RecordCopy next = copy.after(request);
+            FullCopy next = copy.after(request);
+            String earlier = next.base().isFormat1() ? HEADER : HEADER_2;
             OwnFiles.replace(
-                    file, (next.isFormat1() ? HEADER : HEADER_2) + "\n" + next.format() + "\n");
+                    file,
+                    (next.record().needsFormat3() ? HEADER_3 : earlier)
+                            + "\n"
+                            + next.format()
+                            + "\n");
             copy = next;
             return next;
         } finally {

@@ -19,7 +19,8 @@ import org.pgwatchdog.daemon.peer.RequestType.Codec;
 import org.pgwatchdog.daemon.peer.RequestType.Tls;
 import org.pgwatchdog.daemon.witness.WitnessStore;
 import org.pgwatchdog.replication.RecordMember;
-import org.pgwatchdog.replication.rules.RecordCopy;
+import org.pgwatchdog.replication.epoch.FullCopy;
+import org.pgwatchdog.replication.member.FullMember;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -33,12 +34,16 @@ public final class RecordMembers implements AutoCloseable {
     /// The reply if the copy cannot be stored. An empty reply would make the peer repeat the request in format 1.
     private static final String FAILED = "failed";
 
-    private static final RequestType<RecordCopy, RecordCopy> FORMAT_1 =
-            type("record ", copy -> copy.inFormat1().format());
+    private static final RequestType<FullCopy, FullCopy> FORMAT_1 =
+            type("record ", copy -> copy.base().inFormat1().format());
 
     /// An earlier release takes this for a malformed request in format 1, and sends an empty reply.
-    private static final RequestType<RecordCopy, RecordCopy> FORMAT_2 =
-            type("record 2 ", RecordCopy::format);
+    private static final RequestType<FullCopy, FullCopy> FORMAT_2 =
+            type("record 2 ", copy -> copy.base().format());
+
+    /// An earlier release treats this in the same way.
+    private static final RequestType<FullCopy, FullCopy> FORMAT_3 =
+            type("record 3 ", FullCopy::format);
 
     private final PeerRequests peers;
     private final List<NodeId> remotes;
@@ -63,22 +68,23 @@ public final class RecordMembers implements AutoCloseable {
                         .map(place -> WitnessStore.of(place, settings, "record"));
         peers.register(FORMAT_1, (_, request) -> answer(request));
         peers.register(FORMAT_2, (_, request) -> answer(request));
+        peers.register(FORMAT_3, (_, request) -> answer(request));
     }
 
-    private static RequestType<RecordCopy, RecordCopy> type(
-            String prefix, Function<RecordCopy, String> format) {
+    private static RequestType<FullCopy, FullCopy> type(
+            String prefix, Function<FullCopy, String> format) {
         return new RequestType<>(
                 prefix,
                 new Codec<>(
                         format,
                         text ->
-                                RecordCopy.parse(text)
+                                FullCopy.parse(text)
                                         .orElseThrow(() ->
                                                 new IllegalArgumentException("invalid record"))),
                 new Codec<>(
                         format,
                         text ->
-                                RecordCopy.parse(text)
+                                FullCopy.parse(text)
                                         .orElseThrow(() -> new IOException("it stores no record"))),
                 failure -> failure.reason() == Reason.FAILED ? FAILED : "",
                 _ -> ANSWER_MAX,
@@ -86,7 +92,7 @@ public final class RecordMembers implements AutoCloseable {
     }
 
     /// This node's copy. Returns at once.
-    public RecordCopy local() {
+    public FullCopy local() {
         return file.copy();
     }
 
@@ -99,7 +105,7 @@ public final class RecordMembers implements AutoCloseable {
     ///
     /// @param mayAsk whether a node understands requests; a built-in watchdog must not get any
     public List<RecordMember> all(Predicate<NodeId> mayAsk) {
-        List<RecordMember> members = new ArrayList<>(List.of(file));
+        List<FullMember> members = new ArrayList<>(List.of(file));
         for (NodeId peer : remotes) {
             members.add(request -> {
                 if (!mayAsk.test(peer)) {
@@ -108,24 +114,27 @@ public final class RecordMembers implements AutoCloseable {
                 return ask(peer, request);
             });
         }
-        witness.ifPresent(store -> members.add(store::exchange));
-        return members;
+        witness.ifPresent(store -> members.add(store::exchangeFull));
+        return List.copyOf(members);
     }
 
-    private RecordCopy ask(NodeId peer, RecordCopy request) throws IOException {
-        try {
-            return peers.ask(peer, FORMAT_2, request);
-        } catch (RequestFailure e) {
-            if (e.reason() != Reason.EMPTY_REPLY) {
-                throw e;
+    private FullCopy ask(NodeId peer, FullCopy request) throws IOException {
+        for (RequestType<FullCopy, FullCopy> format : List.of(FORMAT_3, FORMAT_2)) {
+            try {
+                FullCopy answer = peers.ask(peer, format, request);
+                return format.equals(FORMAT_3) ? answer : FullCopy.ofEarlierRelease(answer.base());
+            } catch (RequestFailure e) {
+                if (e.reason() != Reason.EMPTY_REPLY) {
+                    throw e;
+                }
             }
-            return peers.ask(peer, FORMAT_1, request);
         }
+        return FullCopy.ofEarlierRelease(peers.ask(peer, FORMAT_1, request).base());
     }
 
-    private Optional<RecordCopy> answer(RecordCopy request) throws IOException {
+    private Optional<FullCopy> answer(FullCopy request) throws IOException {
         try {
-            return takesPart(request) ? Optional.of(file.exchange(request)) : Optional.empty();
+            return takesPart(request) ? Optional.of(file.exchangeFull(request)) : Optional.empty();
         } catch (IOException e) {
             LOG.warn("could not store the cluster record: {}", e.toString());
             throw e;
@@ -134,9 +143,9 @@ public final class RecordMembers implements AutoCloseable {
 
     /// The first record needs a promise from every member. A node with `replication_synchronous = off` withholds it, so that
     /// a single host with another setting cannot change how the whole cluster replicates.
-    private boolean takesPart(RecordCopy request) {
-        boolean preparesUse = request.isBlank() && request.record().isInUse();
-        return !preparesUse || !optsOut || local().record().isInUse();
+    private boolean takesPart(FullCopy request) {
+        boolean preparesUse = request.base().isBlank() && request.record().base().isInUse();
+        return !preparesUse || !optsOut || local().record().base().isInUse();
     }
 
     @Override

@@ -11,8 +11,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.pgwatchdog.daemon.peer.ScriptedChannel;
+import org.pgwatchdog.database.WalPosition;
 import org.pgwatchdog.replication.Order;
 import org.pgwatchdog.replication.Reply;
+import org.pgwatchdog.replication.epoch.Epoch;
+import org.pgwatchdog.replication.epoch.Terms;
 import org.pgwatchdog.replication.rules.Details;
 import org.pgwatchdog.replication.rules.Report;
 import org.pgwatchdog.replication.rules.Trouble;
@@ -105,6 +108,19 @@ class OrderJsonTest {
     }
 
     @Test
+    void theTermsAreAMemberThatEarlierReleasesIgnore() throws IOException {
+        var epoch = new Epoch(7, 1, new WalPosition(1, 64), true, false, Report.NOWHERE);
+        var request =
+                new OrderJson.Request(
+                        Order.of(Order.Kind.PROMOTE, 1, 2), new Terms(epoch, 96, false));
+
+        String text = OrderJson.REQUEST.request().formatter().apply(request);
+
+        assertThat(OrderJson.REQUEST.request().parser().parse(text)).isEqualTo(request);
+        assertThat(OrderJson.order(JsonParser.parseString(text))).isEqualTo(request.order());
+    }
+
+    @Test
     void orderIsSentWithoutAPrefixAndNeedsNoTls() throws IOException {
         var channel = new ScriptedChannel();
         channel.allowPlaintext();
@@ -115,7 +131,7 @@ class OrderJsonTest {
                         .ask(
                                 ScriptedChannel.PEER,
                                 OrderJson.REQUEST,
-                                Order.of(Order.Kind.FOLLOW, 1, 2));
+                                new OrderJson.Request(Order.of(Order.Kind.FOLLOW, 1, 2)));
 
         assertThat(reply).isEqualTo(OrderJson.reply(JsonParser.parseString(REPLY)));
         String text =

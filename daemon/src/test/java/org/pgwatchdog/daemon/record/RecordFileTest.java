@@ -11,6 +11,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.pgwatchdog.database.WalPosition;
+import org.pgwatchdog.replication.epoch.Epoch;
 import org.pgwatchdog.replication.rules.ClusterRecord;
 import org.pgwatchdog.replication.rules.RecordCopy;
 import org.pgwatchdog.replication.rules.RecordCopy.Ballot;
@@ -43,7 +45,7 @@ class RecordFileTest {
                 state.resolve("pgwatchdog-9000.record"),
                 "pgwatchdog record " + format + "\n" + WRITTEN.format() + "\n");
 
-        assertThat(new RecordFile(state, 9000).copy()).isEqualTo(WRITTEN);
+        assertThat(new RecordFile(state, 9000).copy().base()).isEqualTo(WRITTEN);
     }
 
     @ParameterizedTest
@@ -51,7 +53,34 @@ class RecordFileTest {
     void unusableFileCountsAsALostCopy(String text) throws IOException {
         Files.writeString(state.resolve("pgwatchdog-9000.record"), text);
 
-        assertThat(new RecordFile(state, 9000).copy()).isEqualTo(RecordCopy.BLANK);
+        assertThat(new RecordFile(state, 9000).copy().base()).isEqualTo(RecordCopy.BLANK);
+    }
+
+    /// The text is format 3, which later releases must go on reading. It has a field that this release does not know.
+    @Test
+    void theFieldsOfFormat3SurviveTheRequestsOfAnEarlierRelease() throws IOException {
+        String fields =
+                "confirmers=2-4.epoch=9.exclusive=0.members=a,b.required=4-800.start=5-800.superseded=0-3-4.synchronous=1\n";
+        Path path =
+                Files.writeString(
+                        state.resolve("pgwatchdog-9000.record"),
+                        "pgwatchdog record 3\n" + WRITTEN.format() + "\n" + fields);
+        RecordFile file = new RecordFile(state, 9000);
+
+        file.exchange(WRITTEN);
+        RecordCopy promised =
+                file.exchange(RecordCopy.promise(new Ballot(6, 1), ClusterRecord.NONE));
+
+        assertThat(path).hasContent("pgwatchdog record 3\n" + promised.format() + "\n" + fields);
+        assertThat(file.copy().record().epoch())
+                .isEqualTo(
+                        new Epoch(
+                                9,
+                                1,
+                                new WalPosition(4, 800),
+                                true,
+                                false,
+                                new WalPosition(5, 800)));
     }
 
     @Test
@@ -59,6 +88,6 @@ class RecordFileTest {
         RecordFile file = new RecordFile(state.resolve("missing"), 9000);
 
         assertThatThrownBy(() -> file.exchange(WRITTEN)).isInstanceOf(IOException.class);
-        assertThat(file.copy()).isEqualTo(RecordCopy.BLANK);
+        assertThat(file.copy().base()).isEqualTo(RecordCopy.BLANK);
     }
 }

@@ -91,7 +91,11 @@ public record Details(
         /// This standby runs with a recovery target, beyond which it confirms WAL without ever replaying it.
         RECOVERY_TARGET,
         /// At that target it would promote itself or shut down, instead of pausing.
-        ENDS_AT_TARGET
+        ENDS_AT_TARGET,
+        /// This standby has a `restore_command`.
+        USES_ARCHIVE,
+        /// Its node has not answered, so this report is from SQL, through which no order with an epoch reaches it.
+        NODE_UNREACHABLE
     }
 
     public Details {

@@ -28,6 +28,8 @@ public final class Fitness {
                     Code.REWIND_REFUSED,
                     Code.REWIND_FAILED);
 
+    private static final String NO_NODE = "pgwatchdog does not answer on its host";
+
     private Fitness() {}
 
     /// Returns the known problem that prevents the promotion of this standby without `--force`; empty if there is none.
@@ -36,6 +38,9 @@ public final class Fitness {
     public static Optional<String> objection(Report standby, Report primary) {
         if (BARRING.contains(standby.trouble().code())) {
             return Optional.of(standby.trouble().toString());
+        }
+        if (standby.has(Flag.NODE_UNREACHABLE)) {
+            return Optional.of(NO_NODE);
         }
         // A primary that was restarted as a standby may be promoted again, whatever its priority.
         if (standby.has(Flag.NEVER_PROMOTED) && !standby.has(Flag.ISOLATED)) {
@@ -108,6 +113,9 @@ public final class Fitness {
         }
         if (!standby.trouble().isNone()) {
             return standby.trouble().toString();
+        }
+        if (standby.has(Flag.NODE_UNREACHABLE)) {
+            return NO_NODE;
         }
         if (standby.has(Flag.UNWRITABLE)) {
             return "its disk is full or not writable";

@@ -178,7 +178,10 @@ public final class Rehearsal {
         Report before = report(backend);
         // After a restart, a standby knows how much WAL it has only when it has replayed all of it.
         boolean stuck = before.receiver().activity() == Activity.BUSY && !Fitness.replays(before);
-        boolean keepsSource = before.has(Flag.RELOAD_FAILS) || before.has(Flag.UNWRITABLE);
+        boolean keepsSource =
+                before.has(Flag.RELOAD_FAILS)
+                        || before.has(Flag.UNWRITABLE)
+                        || before.has(Flag.NODE_UNREACHABLE);
         int source = keepsSource ? before.receiver().source() : Receiver.NOBODY;
         reports.put(
                 backend,

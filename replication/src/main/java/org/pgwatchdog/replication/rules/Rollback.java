@@ -123,6 +123,22 @@ public final class Rollback {
         return isSuperseded(record, primary) || isReplaced(record, primary);
     }
 
+    /// Whether the files of a primary that the record does not name show that it can be more recent than the record, as after a
+    /// promotion by hand or a major upgrade. Files that cannot be read show nothing.
+    ///
+    /// @param names the `application_name` of each backend
+    public static boolean mayBeLaterPrimary(
+            ClusterRecord record, Report primary, Map<Integer, String> names) {
+        String recorded = record.bound().systemId();
+        boolean isOtherDatabase = !recorded.isEmpty() && !recorded.equals(primary.systemId());
+        return primary.timeline() > 0
+                && !hasLostItsRole(record, primary)
+                && (isOtherDatabase
+                        || !names.containsKey(record.primary())
+                        || (primary.timeline() > record.timeline()
+                                && !isLateSuccessor(record, primary)));
+    }
+
     /// Whether a failover has recorded a successor for this primary, and the primary has not been promoted again since.
     private static boolean isReplaced(ClusterRecord record, Report primary) {
         return record.replaced().contains(primary.backend())

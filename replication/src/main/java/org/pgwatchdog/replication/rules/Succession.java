@@ -13,6 +13,7 @@ import java.util.function.IntPredicate;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.pgwatchdog.replication.epoch.Promotions;
 import org.pgwatchdog.replication.fitness.ReportFindings;
 import org.pgwatchdog.replication.report.ReplayTime;
 import org.pgwatchdog.replication.report.WalEnd;
@@ -83,6 +84,7 @@ public final class Succession {
     private long lossBytes;
     private boolean keepsAllCommits;
     private ClusterRecord record = ClusterRecord.NONE;
+    private Promotions promotions = Promotions.NONE;
 
     /// The promotion request: which primary to replace, and which standby to prefer.
     ///
@@ -192,6 +194,12 @@ public final class Succession {
         record = current;
     }
 
+    /// Sets what that record, or else this failover, knows about promotions. Only for pgwatchdog's own modules.
+    @SuppressWarnings("exports")
+    public void promotionsAre(Promotions current) {
+        promotions = current;
+    }
+
     /// How much WAL the standbys were known to lack when they were last compared.
     public long lossBytes() {
         return lossBytes;
@@ -264,6 +272,10 @@ public final class Succession {
     }
 
     private boolean isStray(Report one, List<Report> copies, ClusterView view) {
+        if (isDiscarded(one)) {
+            // If the operator chooses it, it must restart as a standby and get a new timeline.
+            return !isForced(one) || one.is(State.PRIMARY);
+        }
         if (isForced(one) || (wish.forced() && one.backend() == promoted)) {
             return false;
         }
@@ -272,6 +284,13 @@ public final class Succession {
                         && !isRecordedSuccessor(one)
                         && !isRivalledByLateSuccessor(one, copies)
                         && timelines.isStray(one, copies, view, wish));
+    }
+
+    /// Whether this server is on the timeline of a promotion that has failed its verification or has been superseded.
+    private boolean isDiscarded(Report one) {
+        return promotions.isIncomplete(one)
+                || promotions.abandonedFrom(one).isPresent()
+                || (!wish.forced() && promotions.epoch().isBypassedBy(one));
     }
 
     /// Whether this is the recorded primary, and another server was wrongly promoted beside it. That server may be the last
@@ -626,11 +645,23 @@ public final class Succession {
                         .filter(one -> !record.bound().showsLossOn(one))
                         .map(Report::backend)
                         .collect(Collectors.toSet());
-        DataLoss loss = new DataLoss(names, wish, standbys, unknown, furthest, record, compared);
+        Replacement replacement = new Replacement(promotions, strays);
+        DataLoss loss =
+                new DataLoss(
+                        names,
+                        wish,
+                        standbys,
+                        unknown,
+                        furthest,
+                        record,
+                        replacement.needsOnlyRequiredWal() ? record.standbys() : compared);
         lossBytes = loss.bytes();
         keepsAllCommits = !wish.forced() && loss.isSynchronous();
         Optional<String> risk =
-                wish.forced() ? Optional.empty() : risk(elapsed, view, loss, strays);
+                wish.forced()
+                        ? Optional.empty()
+                        : risk(elapsed, view, loss, strays)
+                                .or(() -> replacement.objection(furthest));
         return ambiguity(latest)
                 .or(() -> risk.map(Step.Wait::new))
                 .orElseGet(() -> successor(view, latest, furthest));

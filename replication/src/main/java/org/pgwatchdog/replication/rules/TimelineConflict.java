@@ -82,6 +82,13 @@ final class TimelineConflict {
         return stray;
     }
 
+    /// Records that the server has written a timeline whose ID a later epoch has used again, and returns the problem.
+    Trouble foundTwin(Report own) {
+        written = own.timeline();
+        reusedId = true;
+        return secondPrimary(own);
+    }
+
     /// Records that the server can follow the primary, at least after a rewind.
     void foundRelated() {
         stray = Trouble.NONE;

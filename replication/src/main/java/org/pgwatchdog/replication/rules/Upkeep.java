@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.pgwatchdog.replication.epoch.Promotions;
 import org.pgwatchdog.replication.report.ReplayTime;
 import org.pgwatchdog.replication.report.WalEnd;
 import org.pgwatchdog.replication.rules.Details.Flag;
@@ -62,6 +63,7 @@ public final class Upkeep {
     private Duration now = Duration.ZERO;
     private boolean maintenance;
     private ClusterRecord record = ClusterRecord.NONE;
+    private Promotions promotions = Promotions.NONE;
     private List<String> permanentSlots = List.of();
     private int primary = -1;
 
@@ -148,6 +150,12 @@ public final class Upkeep {
     /// to [#next].
     public void compareWith(ClusterRecord earlier) {
         record = earlier;
+    }
+
+    /// Sets what the cluster record says about promotions. Only for pgwatchdog's own modules.
+    @SuppressWarnings("exports")
+    public void promotionsAre(Promotions current) {
+        promotions = current;
     }
 
     /// Sets `replication_permanent_slots`, which are not reported as unused.
@@ -283,10 +291,20 @@ public final class Upkeep {
             // This begins a failover, which finds the recorded primary.
             return Step.DETACH;
         }
+        if (means.local() && own.is(State.PRIMARY) && promotions.isIncomplete(own)) {
+            return Step.DEMOTE;
+        }
+        boolean isTwin = source.filter(it -> promotions.isTwin(own, it, history)).isPresent();
+        if (isTwin) {
+            trouble = conflict.foundTwin(own);
+        }
         if (conflict.hasReusedTimelineId() && (own.answers() || own.is(State.STARTING))) {
             return detachOr(view, Step.REST);
         }
-        if (kept.isNone() && source.isPresent() && needsOfflineComparison(own, source.get())) {
+        if (kept.isNone()
+                && !isTwin
+                && source.isPresent()
+                && needsOfflineComparison(own, source.get())) {
             Optional<Step> repair = compare(view, own, source.get(), history);
             if (repair.isPresent()) {
                 return repair.get();
@@ -535,7 +553,9 @@ public final class Upkeep {
     }
 
     private Step asStandby(ClusterView view, Report own, Report source, WalHistory history) {
-        if (cutOff.holds(now, source) && !own.streamsFrom(primary)) {
+        // A diverged server is disconnected even if there is no failover.
+        boolean hasDiverged = own.timeline() < source.timeline() && history.hasLeft(own, source);
+        if (cutOff.holds(now, source) && !own.streamsFrom(primary) && !hasDiverged) {
             return Step.REST;
         }
         if (StandbyReplay.mustPrecedeComparison(own, source)) {

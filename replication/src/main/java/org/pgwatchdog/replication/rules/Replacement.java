@@ -1,0 +1,45 @@
+package org.pgwatchdog.replication.rules;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.pgwatchdog.replication.epoch.Epoch;
+import org.pgwatchdog.replication.epoch.Promotions;
+
+/// The conditions under which a failover may replace the server that an earlier promotion has chosen.
+///
+/// @param strays the servers whose timelines are not part of the cluster's history
+record Replacement(Promotions promotions, List<Report> strays) {
+    /// Whether every acknowledged commit lies before the position that the failed promotion should have reached.
+    boolean needsOnlyRequiredWal() {
+        return incomplete().anyMatch(promotions.epoch()::provesNoCommitOn);
+    }
+
+    /// Why the cluster must not continue from this standby; empty if it may.
+    Optional<String> objection(Report furthest) {
+        Epoch epoch = promotions.epoch();
+        if (!epoch.isReachedBy(furthest)) {
+            return Optional.of(
+                    "backend "
+                            + epoch.primary()
+                            + " was chosen as the primary with the WAL up to "
+                            + epoch.required()
+                            + ", but the most advanced standby, backend "
+                            + furthest.backend()
+                            + ", lacks some of that WAL"
+                            + Succession.FORCE);
+        }
+        return incomplete()
+                .filter(id -> !epoch.provesNoCommitOn(id))
+                .findFirst()
+                .map(id ->
+                        "backend "
+                                + id
+                                + " was promoted before it had replayed all required WAL, and may have acknowledged commits since;"
+                                + " to choose the server whose data is kept, run: pgwatchdog database promote --force --to BACKEND");
+    }
+
+    private Stream<Integer> incomplete() {
+        return strays.stream().filter(promotions::isIncomplete).map(Report::backend);
+    }
+}
