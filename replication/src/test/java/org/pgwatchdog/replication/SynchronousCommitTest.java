@@ -1,0 +1,185 @@
+package org.pgwatchdog.replication;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.net.UnixDomainSocketAddress;
+import java.nio.ByteBuffer;
+import java.nio.channels.SocketChannel;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
+import org.pgwatchdog.database.Upstream;
+import org.pgwatchdog.session.LoginTarget;
+
+/// The ways in which a primary can stop waiting for its standbys while `synchronous_standby_names` appears to be right.
+@Execution(ExecutionMode.CONCURRENT)
+@Tag("slow")
+final class SynchronousCommitTest {
+    @Test
+    void theSettingReturnsToTheFilesBeforeAReload() throws Exception {
+        try (Faults faults = Faults.inSynchronousCluster()) {
+            Trio trio = faults.trio();
+            trio.sql(0, "ALTER SYSTEM RESET ALL");
+            trio.sql(1, "ALTER SYSTEM SET synchronous_standby_names = ''");
+
+            for (int id : List.of(0, 1)) {
+                trio.until(
+                        "SAFETY: the setting of backend " + id,
+                        () ->
+                                Files.readString(trio.data(id).resolve("postgresql.auto.conf"))
+                                        .contains("ANY 1"));
+            }
+
+            trio.sql(0, "SELECT pg_reload_conf()");
+            faults.assertCommitsWait(0);
+            faults.awaitEvent("backend 0 has lost the managed synchronous_standby_names");
+            trio.awaitRecord(0, 1, 2);
+        }
+    }
+
+    @Test
+    void aSuccessorKeepsTheSettingOnWhichItsRecordRelies() throws Exception {
+        try (Faults faults = Faults.inSynchronousCluster()) {
+            Trio trio = faults.trio();
+            List<String> files = new CopyOnWriteArrayList<>();
+            trio.beforePromotion =
+                    id -> Faults.unchecked(() -> trio.sql(id, "ALTER SYSTEM RESET ALL"));
+            trio.afterPromotion =
+                    reply -> {
+                        Faults.unchecked(() -> files.add(trio.sh("cat d1/postgresql.auto.conf")));
+                        return reply;
+                    };
+
+            faults.failOver(1, "1");
+
+            assertThat(files)
+                    .as("SAFETY: the setting is in the file")
+                    .isNotEmpty()
+                    .allMatch(text -> text.contains("ANY 1"));
+        }
+    }
+
+    /// Its `primary_conninfo` can be left over from an earlier time in which backend 1 was the primary.
+    @Test
+    void aDivergedServerThatConnectsByItselfConfirmsNothing() throws Exception {
+        try (Faults faults = Faults.inSynchronousCluster()) {
+            Trio trio = faults.trio();
+            divergeBackend2(faults);
+            trio.server(2)
+                    .receiveFrom(
+                            new Upstream(
+                                    trio.asOwner(1).conninfo() + " application_name=db2", "", ""));
+            trio.sh("echo 'local replication all trust' >>d1/pg_hba.conf; pg_ctl -D d1 reload");
+            trio.start(2);
+
+            assertThat(faults.flushed(1))
+                    .as("SAFETY: no commit lies before its position")
+                    .isGreaterThan(trio.report(2).position().offset());
+            trio.until("the disconnection", () -> trio.report(2).receiver().isCutOff());
+            trio.paused = false;
+            trio.awaitFollowing(2);
+            faults.assertCommitsWait(1);
+        }
+    }
+
+    /// Promotes backend 1 while backend 2, which is not synchronous, is stopped with further WAL in the same segment.
+    static void divergeBackend2(Faults faults) throws Exception {
+        Trio trio = faults.trio();
+        trio.paused = true;
+        trio.stop(2, "fast");
+        trio.awaitRecord(0, 1);
+        trio.sql(0, "SELECT pg_logical_emit_message(true, '', '')");
+        trio.cutOff(1);
+        faults.writeWal(0, 300);
+        faults.lose(0);
+        trio.sh("cp d0/pg_wal/0* d2/pg_wal/");
+        trio.loseForGood(2);
+        trio.attached.remove(2);
+        faults.failOver(1, "1");
+        faults.bringBack(2);
+    }
+
+    /// The test sends the status message that the WAL receiver of a diverged server would send.
+    @Test
+    void aPrimaryThatNoLongerWaitsIsDetectedAndRepaired() throws Exception {
+        try (Faults faults = Faults.inSynchronousCluster()) {
+            Trio trio = faults.trio();
+            trio.sh("echo 'local replication all trust' >>d0/pg_hba.conf; pg_ctl -D d0 reload");
+            confirmAhead(trio, faults.flushed(0));
+            trio.awaitRecord(0, 1, 2);
+            faults.signal("STOP", 0, "walsender");
+            trio.sql(0, "INSERT INTO written VALUES (2)");
+
+            faults.awaitEvent("has acknowledged a commit that no standby had");
+            trio.awaitRecord(0);
+
+            assertThat(trio.forecast().isReady())
+                    .as("SAFETY: no standby would be promoted")
+                    .isFalse();
+            faults.assertCommitsWait(0);
+            trio.awaitRecord(0, 1, 2);
+        }
+    }
+
+    private static void confirmAhead(Trio trio, long flushed) throws IOException {
+        LoginTarget login = trio.login(0);
+        long claimed = flushed + 300_000;
+        try (SocketChannel socket =
+                SocketChannel.open(
+                        UnixDomainSocketAddress.of(
+                                Path.of(login.host(), ".s.PGSQL." + login.port())))) {
+            send(
+                    socket,
+                    "",
+                    text(
+                            "\0\3\0\0user\0"
+                                    + login.user()
+                                    + "\0replication\0true\0application_name\0db2\0\0"));
+            send(socket, "Q", text("START_REPLICATION 0/%X\0".formatted(flushed)));
+            byte[] status =
+                    ByteBuffer.allocate(34)
+                            .put((byte) 'r')
+                            .putLong(claimed)
+                            .putLong(claimed)
+                            .putLong(claimed)
+                            .array();
+            trio.until(
+                    "the false confirmation",
+                    () -> {
+                        boolean streams =
+                                !trio.sql(
+                                                0,
+                                                "SELECT 1 FROM pg_stat_replication WHERE state = 'streaming' AND client_addr IS NULL")
+                                        .isEmpty();
+                        if (streams) {
+                            send(socket, "d", status);
+                        }
+                        return !trio.sql(
+                                        0,
+                                        "SELECT 1 FROM pg_stat_replication WHERE flush_lsn - '0/0' = "
+                                                + claimed)
+                                .isEmpty();
+                    });
+        }
+    }
+
+    private static byte[] text(String text) {
+        return text.getBytes(StandardCharsets.UTF_8);
+    }
+
+    private static void send(SocketChannel socket, String type, byte[] body) throws IOException {
+        socket.write(
+                ByteBuffer.allocate(type.length() + 4 + body.length)
+                        .put(text(type))
+                        .putInt(4 + body.length)
+                        .put(body)
+                        .flip());
+    }
+}

@@ -1,0 +1,149 @@
+package org.pgwatchdog.replication;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.file.Files;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Random;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.pgwatchdog.database.WalPosition;
+import org.pgwatchdog.database.timeline.WalContents;
+import org.pgwatchdog.replication.report.WalEnd;
+import org.pgwatchdog.session.SessionException;
+
+/// Compares what pgwatchdog reads from `pg_wal` with what PostgreSQL has written.
+@Tag("slow")
+final class WalContentsTest {
+    private static final int PAGE = 8192;
+    private static final int SEGMENT = 1 << 20;
+
+    @Test
+    void theEndIsExactForRecordsOfAnySizeInRecycledSegments() throws Exception {
+        try (Trio trio = new Trio("autovacuum = off").form();
+                Sql primary = trio.session(0);
+                Sql standby = trio.session(1)) {
+            Random random = new Random(1);
+            WalContents wal = trio.server(1).walContents();
+            for (int round = 0; round < 120; round++) {
+                long before = number(standby, "pg_last_wal_replay_lsn()");
+                primary.ask(
+                        "SELECT pg_logical_emit_message(true, '', repeat('x', %d)) FROM generate_series(1, %d)"
+                                .formatted(
+                                        random.nextInt(1 << random.nextInt(22)),
+                                        1 + random.nextInt(3)),
+                        Trio.PATIENCE);
+                if (round % 7 == 0) {
+                    primary.ask("SELECT pg_switch_wal()", Trio.PATIENCE);
+                }
+                long written = number(primary, "pg_current_wal_flush_lsn()");
+                assertThat(
+                                Polling.until(
+                                        Trio.PATIENCE,
+                                        () ->
+                                                number(standby, "pg_last_wal_replay_lsn()")
+                                                        >= written))
+                        .isTrue();
+
+                WalContents.Extent extent = wal.afterReplay(new WalPosition(1, before), 0);
+
+                // The background writer can add a record at any time.
+                assertThat(extent.end().offset())
+                        .isBetween(written, number(primary, "pg_current_wal_flush_lsn()"));
+                assertThat(extent.damaged()).isFalse();
+                assertThat(wal.isIntact(before, extent.end())).isTrue();
+                assertThat(wal.mayHaveCommit(before, extent.end())).isTrue();
+                if (round % 10 == 0) {
+                    trio.sql(0, "CHECKPOINT");
+                    trio.sql(1, "CHECKPOINT");
+                }
+            }
+        }
+    }
+
+    @Test
+    void damageIsDistinguishedFromAnIncompleteOrOldRecord() throws Exception {
+        try (Faults faults =
+                new Faults(
+                        new Trio(
+                                "autovacuum = off",
+                                "wal_level = minimal",
+                                "max_wal_senders = 0"))) {
+            Trio trio = faults.trio();
+            String message = "SELECT pg_logical_emit_message(false, '', repeat('x', %d)) - '0/0';";
+            List<Long> ends =
+                    trio.sql(
+                                    0,
+                                    "SELECT pg_switch_wal() - '0/0';"
+                                            + message.formatted(10).repeat(2)
+                                            + message.formatted(3 * SEGMENT)
+                                            + message.formatted(10).repeat(2)
+                                            + "INSERT INTO written VALUES (1)")
+                            .lines()
+                            .skip(1)
+                            .map(Long::valueOf)
+                            .toList();
+            long end = faults.flushed(0);
+            trio.stop(0, "immediate");
+            trio.sh("cp -a d0/pg_wal intact");
+            WalContents wal = trio.server(0).walContents();
+            long beforeLong = ends.get(1);
+            long afterLong = ends.get(2);
+            assertThat(wal.mayHaveCommit(ends.getFirst(), new WalPosition(1, ends.getLast())))
+                    .isFalse();
+            assertThat(read(trio, afterLong, 0)).as("intact").isEqualTo(new WalEnd(end, false));
+
+            faults.damagePage(0, beforeLong + SEGMENT);
+            assertThat(wal.isIntact(ends.getFirst(), new WalPosition(1, end))).isFalse();
+            assertThat(read(trio, beforeLong, 0))
+                    .as("the first page of a segment")
+                    .isEqualTo(new WalEnd(end, true));
+
+            Files.delete(faults.segment(0, beforeLong + SEGMENT));
+            assertThat(read(trio, beforeLong, 0))
+                    .as("a missing segment")
+                    .isEqualTo(new WalEnd(end, true));
+
+            faults.overwrite(0, afterLong + 30, new byte[] {77});
+            assertThat(read(trio, afterLong, 0))
+                    .as("a byte on the last page")
+                    .isEqualTo(new WalEnd(end, true));
+
+            faults.damagePage(0, end);
+            assertThat(read(trio, beforeLong, end))
+                    .as("the last page, which was received")
+                    .isEqualTo(new WalEnd(end, true));
+
+            faults.damagePage(0, end);
+            assertThat(read(trio, beforeLong, end - end % PAGE))
+                    .as("an incomplete record")
+                    .isEqualTo(new WalEnd(beforeLong, false));
+
+            byte[] first = Files.readAllBytes(faults.segment(0, beforeLong));
+            faults.overwrite(
+                    0,
+                    end,
+                    Arrays.copyOfRange(
+                            first,
+                            (int) (ends.getFirst() % SEGMENT),
+                            (int) (beforeLong % SEGMENT)));
+            assertThat(read(trio, end, end))
+                    .as("an old record in a recycled page")
+                    .isEqualTo(new WalEnd(end, false));
+        }
+    }
+
+    /// Reads the end of the WAL, and then undoes the damage.
+    private static WalEnd read(Trio trio, long replayed, long received) throws Exception {
+        WalContents.Extent extent =
+                trio.server(0).walContents().afterReplay(new WalPosition(1, replayed), received);
+        trio.sh("cp intact/0* d0/pg_wal");
+        return new WalEnd(extent.end().offset(), extent.damaged());
+    }
+
+    private static long number(Sql sql, String lsn) throws SessionException {
+        return Long.parseLong(
+                sql.ask("SELECT " + lsn + " - '0/0'", Trio.PATIENCE).getFirst().getFirst());
+    }
+}
