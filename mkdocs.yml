@@ -123,3 +123,4 @@ nav:
           - development/adr/0011-each-node-keeps-its-own-database.md
           - development/adr/0012-a-third-vote-in-a-store.md
           - development/adr/0013-a-record-of-the-synchronous-standbys.md
+          - development/adr/0014-verified-promotions.md
