@@ -90,7 +90,15 @@ final class SynchronousCommitTest {
     }
 
     /// Promotes backend 1 while backend 2, which is not synchronous, is stopped with further WAL in the same segment.
-    static void divergeBackend2(Faults faults) throws Exception {
+    private static void divergeBackend2(Faults faults) throws Exception {
+        losePrimaryWithBackend2Ahead(faults);
+        faults.trio().loseForGood(2);
+        faults.trio().attached.remove(2);
+        faults.failOver(1, "1");
+        faults.bringBack(2);
+    }
+
+    static void losePrimaryWithBackend2Ahead(Faults faults) throws Exception {
         Trio trio = faults.trio();
         trio.paused = true;
         trio.stop(2, "fast");
@@ -100,10 +108,6 @@ final class SynchronousCommitTest {
         faults.writeWal(0, 300);
         faults.lose(0);
         trio.sh("cp d0/pg_wal/0* d2/pg_wal/");
-        trio.loseForGood(2);
-        trio.attached.remove(2);
-        faults.failOver(1, "1");
-        faults.bringBack(2);
     }
 
     /// The test sends the status message that the WAL receiver of a diverged server would send.

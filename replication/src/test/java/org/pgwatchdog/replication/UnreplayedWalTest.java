@@ -65,9 +65,17 @@ final class UnreplayedWalTest {
     void aStandbyWithUnreplayedWalBeyondTheSwitchPointIsRewoundBeforeItConnects() throws Exception {
         try (Faults faults = Faults.inSynchronousCluster()) {
             Trio trio = faults.trio();
-            SynchronousCommitTest.divergeBackend2(faults);
+            SynchronousCommitTest.losePrimaryWithBackend2Ahead(faults);
             trio.sh("echo \"recovery_min_apply_delay = '1h'\" >>d2/postgresql.auto.conf");
             trio.start(2);
+
+            faults.failOver(-1, "1");
+
+            assertThat(trio.primary).isEqualTo(1);
+            assertThat(trio.promotions)
+                    .as("no commit depends on the slow standby")
+                    .noneMatch(one -> one.contains("fetches") || one.contains("has more WAL"));
+            assertThat(trio.report(2).receiver().isCutOff()).isTrue();
             assertThat(trio.report(2).server().replayed())
                     .isLessThanOrEqualTo(trio.record().epoch().start().offset());
             trio.events.clear();
@@ -84,7 +92,6 @@ final class UnreplayedWalTest {
     @Test
     void aStandbyIsNotPromotedAtItsRecoveryTarget() throws Exception {
         try (Faults faults = Faults.inSynchronousCluster()) {
-            Trio trio = faults.trio();
             confirmBeyondRecoveryTarget(faults);
             faults.lose(0);
 

@@ -481,6 +481,13 @@ public final class Succession {
                 return promote;
             }
         }
+        List<Report> needed = settled.stream().filter(one -> !isSlowAndDispensable(one)).toList();
+        if (needed.size() < settled.size()) {
+            Step without = choose(elapsed, view, all, strays, needed);
+            if (without instanceof Step.Promote || without instanceof Step.CatchUp) {
+                return without;
+            }
+        }
         Step step = choose(elapsed, view, all, strays, settled);
         if (step.equals(new Step.Attach(wish.lost())) && elapsed.compareTo(PATIENCE) < 0) {
             return unreadyStandby(view, all, settled).orElse(step);
@@ -502,6 +509,15 @@ public final class Succession {
                         all,
                         strays,
                         Stream.concat(settled.stream(), starting.stream()).toList());
+    }
+
+    /// Whether this restarted standby can pass its WAL on only after replaying it, and the record shows that it has confirmed no commit.
+    private boolean isSlowAndDispensable(Report one) {
+        return one.has(Flag.REPLAYS_FILES)
+                && record.isInUse()
+                && !wish.forced()
+                && one.backend() != record.primary()
+                && !record.standbys().contains(one.backend());
     }
 
     /// Waits for a standby that is not ready yet, because a short wait is better than returning to the lost primary.
@@ -848,9 +864,7 @@ public final class Succession {
                                     : mayBePrimary(one));
         }
         for (Report one : unknown) {
-            if (!WalEnd.isDamaged(one)
-                    && isWorthWaitingFor(one, loss)
-                    && elapsed.compareTo(PATIENCE) < 0) {
+            if (isWorthWaitingFor(one, loss) && elapsed.compareTo(PATIENCE) < 0) {
                 return Optional.of(
                         "backend "
                                 + one.backend()
@@ -874,6 +888,9 @@ public final class Succession {
     }
 
     private boolean isWorthWaitingFor(Report one, DataLoss loss) {
+        if (WalEnd.isDamaged(one) || (isSlowAndDispensable(one) && loss.isRecorded())) {
+            return false;
+        }
         if (one.backend() == wish.lost()
                 && one.has(Flag.RECOVERY_ABANDONED)
                 && loss.isSynchronous()) {
