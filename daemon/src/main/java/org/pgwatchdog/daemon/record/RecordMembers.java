@@ -114,7 +114,7 @@ public final class RecordMembers implements AutoCloseable {
                 return ask(peer, request);
             });
         }
-        witness.ifPresent(store -> members.add(store::exchangeFull));
+        witness.ifPresent(members::add);
         return List.copyOf(members);
     }
 
