@@ -25,12 +25,15 @@ record WalInspection(WalFiles files, String name) implements WalContents {
                 end = end(pages, from, pages.lastPageFrom(from), received);
             }
             // A WAL receiver may have been writing, so the next record is read last.
+            boolean damaged;
             try (WalPages pages = new WalPages(files, timeline)) {
-                return extent(
-                        timeline,
-                        end,
-                        end > replayed.offset() && !new WalCursor(pages, replayed.offset()).next());
+                damaged =
+                        end > replayed.offset() && !new WalCursor(pages, replayed.offset()).next();
             }
+            if (files.data().control().checkpoint().offset() > replayed.offset()) {
+                throw new IOException("a restartpoint may have removed the WAL at " + replayed);
+            }
+            return extent(timeline, end, damaged);
         });
     }
 

@@ -1,6 +1,7 @@
 package org.pgwatchdog.replication;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.nio.file.Files;
 import java.util.Arrays;
@@ -59,6 +60,9 @@ final class WalContentsTest {
                     trio.sql(1, "CHECKPOINT");
                 }
             }
+            assertThatThrownBy(() -> wal.afterReplay(new WalPosition(1, SEGMENT), 0))
+                    .as("recycled WAL is not damaged")
+                    .hasMessageContaining("restartpoint");
         }
     }
 

@@ -18,6 +18,7 @@ public interface WalContents {
     ///
     /// @param replayed the end of the last record that the standby has replayed
     /// @param received the LSN up to which its WAL receiver has flushed WAL; zero if unknown
+    /// @throws IOException also if a restartpoint has passed `replayed` meanwhile
     Extent afterReplay(WalPosition replayed, long received) throws IOException;
 
     /// Reads the WAL of a server that does not answer.
