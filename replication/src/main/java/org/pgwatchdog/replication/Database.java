@@ -416,7 +416,8 @@ final class Database implements AutoCloseable {
         }
     }
 
-    private void cutOff() throws StepFailure, IOException, SessionException {
+    /// Leaves a standby without a source and without a WAL receiver.
+    void cutOff() throws StepFailure, IOException, SessionException {
         Report before = questions.freshReport();
         if (!before.is(Report.State.STANDBY)) {
             return;

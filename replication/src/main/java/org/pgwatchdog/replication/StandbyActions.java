@@ -195,7 +195,7 @@ final class StandbyActions {
                 && own.timeline() < primary.timeline()
                 && basis.history().hasLeft(own, primary)) {
             try {
-                unlessOutdated(basis, () -> database.receiveFrom(Upstream.NONE));
+                unlessOutdated(basis, database::cutOff);
             } catch (StepFailure e) {
                 LOG.debug("the next round disconnects backend {}", backend, e);
             }
