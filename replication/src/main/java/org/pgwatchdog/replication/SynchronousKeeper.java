@@ -18,6 +18,7 @@ import org.pgwatchdog.replication.rules.ClusterView;
 import org.pgwatchdog.replication.rules.Confirmations;
 import org.pgwatchdog.replication.rules.FailoverLimits;
 import org.pgwatchdog.replication.rules.Report;
+import org.pgwatchdog.replication.rules.Slots;
 import org.pgwatchdog.replication.rules.SynchronousSet;
 import org.pgwatchdog.replication.rules.SynchronousSet.Step;
 import org.pgwatchdog.replication.rules.Trouble;
@@ -312,9 +313,20 @@ final class SynchronousKeeper implements AutoCloseable {
                 && (!prepared
                         || !own.server().synchronousNames().equals(setting)
                         || hasLost(setting))) {
-            database.change(() -> server.manageSynchronousStandbys(setting));
+            database.change(() -> prepareStandby(setting, view.primary()));
             prepared = true;
         }
+    }
+
+    /// `ALTER SYSTEM RESET ALL` also removes `primary_conninfo`, so the reload would disconnect the standby.
+    private void prepareStandby(String setting, int primary) throws StepFailure, IOException {
+        if (hasLost(setting)) {
+            Report now = database.report();
+            if (now.streamsFrom(primary) && now.receiver().managed()) {
+                boolean _ = server.receiveFrom(database.upstream(primary, Slots.of(backend)));
+            }
+        }
+        server.manageSynchronousStandbys(setting);
     }
 
     private Duration take(SynchronousSet current, Step step, long failoverOrders)

@@ -28,8 +28,9 @@ final class SynchronousCommitTest {
             Trio trio = faults.trio();
             trio.sql(0, "ALTER SYSTEM RESET ALL");
             trio.sql(1, "ALTER SYSTEM SET synchronous_standby_names = ''");
+            trio.sql(2, "ALTER SYSTEM RESET ALL");
 
-            for (int id : List.of(0, 1)) {
+            for (int id : List.of(0, 1, 2)) {
                 trio.until(
                         "SAFETY: the setting of backend " + id,
                         () ->
@@ -37,6 +38,9 @@ final class SynchronousCommitTest {
                                         .contains("ANY 1"));
             }
 
+            assertThat(trio.data(2).resolve("postgresql.auto.conf"))
+                    .content()
+                    .contains("application_name");
             trio.sql(0, "SELECT pg_reload_conf()");
             faults.assertCommitsWait(0);
             faults.awaitEvent("backend 0 has lost the managed synchronous_standby_names");
@@ -45,6 +49,7 @@ final class SynchronousCommitTest {
     }
 
     @Test
+    @Tag("night")
     void aSuccessorKeepsTheSettingOnWhichItsRecordRelies() throws Exception {
         try (Faults faults = Faults.inSynchronousCluster()) {
             Trio trio = faults.trio();
