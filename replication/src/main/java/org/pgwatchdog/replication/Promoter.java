@@ -114,7 +114,10 @@ final class Promoter {
                 && before.has(Flag.ISOLATED)
                 && !before.has(Flag.RECOVERY_TARGET)) {
             promoteWithoutSql(before, terms, lastCheck);
-        } else if (!isPromoting() && !questions.isPrimary()) {
+        } else if (isPromoting() || questions.isPrimary()) {
+            // A promotion that something else has begun must be verified like any other.
+            lastCheck.make();
+        } else {
             requireAsChosen(before, terms);
             finishReplay(before, replayGoal(before, terms));
             if (database.local().isPresent()) {

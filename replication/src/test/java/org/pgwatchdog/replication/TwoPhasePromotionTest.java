@@ -3,6 +3,7 @@ package org.pgwatchdog.replication;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -15,7 +16,9 @@ import org.pgwatchdog.database.WalPosition;
 import org.pgwatchdog.replication.epoch.Epoch;
 import org.pgwatchdog.replication.epoch.Terms;
 import org.pgwatchdog.replication.rules.Details;
+import org.pgwatchdog.replication.rules.FailoverLimits;
 import org.pgwatchdog.replication.rules.Report;
+import org.pgwatchdog.replication.rules.SynchronousMode;
 import org.pgwatchdog.replication.rules.Trouble;
 
 /// Faults between the choice of a successor and the verification of its timeline.
@@ -74,6 +77,7 @@ final class TwoPhasePromotionTest {
     }
 
     @Test
+    @Tag("night")
     void theSuccessorsNodeCompletesThePromotionIfTheLeaderIsLost() throws Exception {
         try (Faults faults = Faults.inSynchronousCluster()) {
             Trio trio = faults.trio();
@@ -105,19 +109,8 @@ final class TwoPhasePromotionTest {
             UnreplayedWalTest.pauseAtRecoveryTarget(trio);
             faults.awaitPrepared(1);
             trio.awaitRecord(0, 1, 2);
-            faults.pauseReplay(2);
             trio.sql(0, "INSERT INTO written VALUES (2)");
-            faults.awaitReceipt(1, 2);
-            faults.lose(0);
-            trio.beforePromotion =
-                    id -> {
-                        if (id == 1) {
-                            Faults.unchecked(() -> trio.sql(1, "SELECT pg_wal_replay_resume()"));
-                            trio.until(
-                                    "the early promotion",
-                                    () -> trio.report(1).is(Report.State.PRIMARY));
-                        }
-                    };
+            losePrimaryAndPromoteTooEarly(faults);
 
             faults.failOver(1, "1,2");
 
@@ -126,6 +119,56 @@ final class TwoPhasePromotionTest {
             trio.awaitFollowing(1);
             trio.until("the rewind", () -> trio.rows(1).equals("1,2"));
         }
+    }
+
+    @Test
+    @Tag("night")
+    void anAsynchronousClusterWaitsIfTheSwitchPointExceedsTheLossLimit() throws Exception {
+        try (Faults faults = new Faults(new Trio())) {
+            Trio trio = faults.trio();
+            trio.limits = new FailoverLimits(16 << 10, Duration.ZERO, SynchronousMode.OFF);
+            trio.form();
+            trio.paused = true;
+            UnreplayedWalTest.pauseAtRecoveryTarget(trio);
+            faults.writeWal(0, 100);
+            trio.sql(0, "INSERT INTO written VALUES (1)");
+            losePrimaryAndPromoteTooEarly(faults);
+
+            assertThat(trio.failOver(1).failure().cause())
+                    .as("SAFETY: the limit applies")
+                    .contains("before it had replayed all required WAL");
+
+            assertThat(
+                            trio.leader()
+                                    .carryOut(Order.of(Order.Kind.REPLACE_PRIMARY, 0))
+                                    .failure()
+                                    .cause())
+                    .as("SAFETY: it also applies to the next failover")
+                    .contains("before it had replayed all required WAL");
+            assertThat(
+                            trio.leader()
+                                    .carryOut(new Order(Order.Kind.REPLACE_PRIMARY, 0, 2, "", true))
+                                    .failure())
+                    .isEqualTo(Trouble.NONE);
+            assertThat(trio.rows(2)).as(Trio.ROWS).isEqualTo("1");
+        }
+    }
+
+    /// Backend 2 is paused too, so that backend 1 is chosen.
+    private static void losePrimaryAndPromoteTooEarly(Faults faults) throws Exception {
+        Trio trio = faults.trio();
+        faults.pauseReplay(2);
+        faults.awaitReceipt(1, 2);
+        faults.lose(0);
+        trio.beforePromotion =
+                id -> {
+                    if (id == 1) {
+                        Faults.unchecked(() -> trio.sql(1, "SELECT pg_wal_replay_resume()"));
+                        trio.until(
+                                "the early promotion",
+                                () -> trio.report(1).is(Report.State.PRIMARY));
+                    }
+                };
     }
 
     @Test
