@@ -39,8 +39,8 @@ class FailoverTest {
                             "PROMOTION_STARTED failover: the primary has to be replaced; backend 0 has crashed at LSN 0/",
                             "PROMOTION_CANDIDATE backend 2 is a standby at LSN 0/",
                             "PROMOTION_STEP backend 1 fetches missing WAL from backend 2",
-                            " bytes of WAL are lost",
                             "PROMOTION_CHOICE promoting backend 1 at LSN 0/",
+                            " bytes of WAL are lost",
                             "PRIMARY_CHANGED backend 1 has replaced backend 0 as the primary");
             trio.sql(1, "INSERT INTO written VALUES (3)");
             // As an earlier release left it on a former primary.
@@ -70,8 +70,8 @@ class FailoverTest {
             assertThat(String.join("\n", trio.promotions))
                     .containsSubsequence(
                             "PROMOTION_STARTED switchover",
-                            "no WAL is lost",
-                            "it is the requested successor");
+                            "it is the requested successor",
+                            "no WAL is lost");
             assertThat(trio.rows(2)).as(Trio.ROWS).isEqualTo("1");
             trio.awaitFollowing(0, 1);
             trio.until("no slot on backend 0", () -> trio.report(0).server().slots().isEmpty());

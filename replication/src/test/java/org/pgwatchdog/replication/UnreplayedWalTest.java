@@ -44,6 +44,7 @@ final class UnreplayedWalTest {
     }
 
     @Test
+    @Tag("night")
     void aSlowStandbyWithLessWalDoesNotDelayTheFailover() throws Exception {
         try (Faults faults = Faults.inSynchronousCluster()) {
             Trio trio = faults.trio();
@@ -156,6 +157,7 @@ final class UnreplayedWalTest {
     }
 
     @Test
+    @Tag("night")
     void theClusterWaitsIfACommitIsOnlyBeyondADamagedPage() throws Exception {
         try (Faults faults = Faults.inSynchronousCluster()) {
             Trio trio = faults.trio();
@@ -176,6 +178,7 @@ final class UnreplayedWalTest {
     }
 
     @Test
+    @Tag("night")
     void damagedWalCountsAgainstTheLossLimit() throws Exception {
         try (Faults faults = new Faults(new Trio())) {
             Trio trio = faults.trio();
@@ -193,6 +196,7 @@ final class UnreplayedWalTest {
     }
 
     @Test
+    @Tag("night")
     void aStandbyFetchesDamagedWalAgainFromARunningPrimary() throws Exception {
         try (Faults faults = Faults.inSynchronousCluster()) {
             Trio trio = faults.trio();

@@ -56,7 +56,7 @@ final class ReleasedRepliesTest extends MeshFixture {
         assertThat(reply(peer, "availability read")).matches("availability \\d+\n(\\{.*}\n)*");
         assertThat(reply(peer, "primary-address claim")).as("without primary_ip").isEmpty();
         assertThat(reply(peer, "configuration later-step 1")).isEmpty();
-        assertThat(reply(peer, "record 3 " + RECORD)).isEmpty();
+        assertThat(reply(peer, "record 4 " + RECORD)).isEmpty();
         assertThat(reply(peer, "record 2 " + RECORD.replace("a=2-5", "a=0-0")))
                 .as("a promise with replication_synchronous = off")
                 .isEmpty();

@@ -78,7 +78,7 @@ class FullStateDirectoryTest {
             RecordCopy stored =
                     new RecordFile(state, 9000)
                             .exchange(RecordCopy.promise(new Ballot(term, 1), ClusterRecord.NONE));
-            assertThat(new RecordFile(state, 9000).copy())
+            assertThat(new RecordFile(state, 9000).copy().base())
                     .isEqualTo(stored)
                     .isNotEqualTo(RecordCopy.BLANK);
 

@@ -4,6 +4,7 @@ import java.util.List;
 import org.pgwatchdog.core.address.WritePermission;
 import org.pgwatchdog.core.event.Event;
 import org.pgwatchdog.core.message.PrimaryRole;
+import org.pgwatchdog.replication.rules.ClusterRecord;
 import org.pgwatchdog.replication.rules.Rollback;
 import org.pgwatchdog.replication.rules.SynchronousMode;
 import org.pgwatchdog.simulator.CoreCluster;
@@ -196,10 +197,11 @@ final class SimFencedDatabase {
                 return;
             }
             comparing = false;
+            ClusterRecord record = read.isUnknown() ? daemon.host.copy.record() : read;
             withheld &=
-                    Rollback.hasLostItsRole(
-                            read.isUnknown() ? daemon.host.copy.record() : read,
-                            database.examine());
+                    !record.permitsResuming(database.id)
+                            && !Rollback.mayBeLaterPrimary(
+                                    record, database.examine(), world.plan.names());
             if (!withheld) {
                 allowGranted(fence.permitEnd());
             } else if (!ending) {

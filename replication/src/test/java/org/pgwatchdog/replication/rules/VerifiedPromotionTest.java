@@ -1,0 +1,126 @@
+package org.pgwatchdog.replication.rules;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.pgwatchdog.replication.rules.Reports.after;
+import static org.pgwatchdog.replication.rules.Reports.cutOff;
+import static org.pgwatchdog.replication.rules.Reports.primary;
+import static org.pgwatchdog.replication.rules.Reports.silent;
+import static org.pgwatchdog.replication.rules.Reports.view;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+import org.pgwatchdog.database.WalPosition;
+import org.pgwatchdog.replication.epoch.Choice;
+import org.pgwatchdog.replication.epoch.FullRecord;
+import org.pgwatchdog.replication.rules.Succession.Step;
+
+/// The rules for positions and epochs, in situations that are hard to arrange with real servers.
+final class VerifiedPromotionTest {
+    private static final Map<Integer, String> NAMES = Map.of(0, "a", 1, "b", 2, "c");
+    private static final FullRecord RECORD =
+            FullRecord.of(ClusterRecord.NONE.writtenBy(0, 1, Set.of(1, 2))).withEpochs(true);
+    private static final Report SUCCESSOR = Reports.synchronous("ANY 1 (a, c)", cutOff(1, 1, 200));
+
+    private static FullRecord choose(Report successor, Report... reports) {
+        return new Choice(RECORD, successor, List.of(reports), false, 0).record(NAMES);
+    }
+
+    private static Step next(FullRecord record, Report... reports) {
+        Succession succession =
+                new Succession(NAMES, new Succession.Wish(0, -1, false, Reports.NO_REPORT));
+        succession.recordIs(record.base());
+        succession.promotionsAre(record.promotions());
+        Step step = succession.next(Succession.PATIENCE, view(-1, 2), List.of(reports));
+        return step instanceof Step.CutOff
+                ? succession.next(Succession.PATIENCE, view(-1, 2), List.of(reports))
+                : step;
+    }
+
+    @Test
+    void aStandbyWhoseWalWasNotReadIsNotDismissedForItsTimeline() {
+        FullRecord record = FullRecord.of(ClusterRecord.NONE.writtenBy(0, 2, Set.of(1, 2)));
+        Report other = after(1, 100, cutOff(2, 2, 150));
+
+        assertThat(next(record, silent(0), cutOff(1, 1, 50), other)).isEqualTo(new Step.Promote(2));
+        assertThat(
+                        next(
+                                record,
+                                silent(0),
+                                cutOff(1, 1, 50).withoutSource(Report.Activity.BUSY),
+                                other))
+                .isInstanceOf(Step.Wait.class);
+    }
+
+    @Test
+    void aReplacementMustReachThePositionOfTheLostSuccessor() {
+        FullRecord chosen = choose(SUCCESSOR, silent(0), SUCCESSOR, cutOff(2, 1, 150));
+
+        assertThat(next(chosen, cutOff(0, 1, 150), silent(1), cutOff(2, 1, 150)))
+                .asString()
+                .contains("lacks some of that WAL");
+        assertThat(next(chosen, cutOff(0, 1, 200), silent(1), cutOff(2, 1, 200)))
+                .isEqualTo(new Step.Promote(2));
+    }
+
+    @Test
+    void walThatNoSynchronousStandbyHadIsNotRequired() {
+        Report former = cutOff(0, 1, 300);
+
+        assertThat(choose(former, former, SUCCESSOR, cutOff(2, 1, 150)).epoch().required().offset())
+                .isEqualTo(200);
+        assertThat(choose(former, former, SUCCESSOR, silent(2)).epoch().required().offset())
+                .isEqualTo(300);
+    }
+
+    @Test
+    void aSuccessorIsDiscardedOnlyIfItCannotHaveAcknowledgedACommit() {
+        Report other = cutOff(2, 1, 200);
+        Report[] later = {silent(0), after(1, 100, cutOff(1, 2, 120)), other};
+        Report asynchronous = cutOff(1, 1, 200);
+
+        assertThat(next(choose(SUCCESSOR, silent(0), SUCCESSOR, other), later))
+                .isEqualTo(new Step.Promote(2));
+        assertThat(next(choose(SUCCESSOR, cutOff(0, 1, 200), SUCCESSOR, silent(2)), later))
+                .as("a standby could connect")
+                .isInstanceOf(Step.Wait.class);
+        assertThat(next(choose(asynchronous, silent(0), asynchronous, other), later))
+                .as("its commits did not wait")
+                .isInstanceOf(Step.Wait.class);
+    }
+
+    @Test
+    void onlyASwitchPointAtTheRequiredPositionIsStored() {
+        FullRecord chosen = choose(SUCCESSOR, silent(0), SUCCESSOR, cutOff(2, 1, 150));
+
+        assertThat(chosen.verifiedBy(after(1, 199, primary(1, 2, 900)))).isEqualTo(chosen);
+        assertThat(chosen.verifiedBy(after(1, 200, primary(2, 2, 900)))).isEqualTo(chosen);
+        assertThat(chosen.verifiedBy(after(1, 200, primary(1, 2, 900))).epoch().start())
+                .isEqualTo(new WalPosition(2, 200));
+    }
+
+    @Test
+    void aTwinWithoutAnEpochIsStillRecognizedAfterTheNextChoice() {
+        ClusterRecord record =
+                ClusterRecord.NONE
+                        .writtenBy(0, 2, Set.of(2))
+                        .with(new WalBound("7", new WalPosition(2, 150), 0), Set.of())
+                        .promoting(cutOff(2, 2, 150), NAMES);
+
+        assertThat(Rollback.isLateSuccessor(record, primary(1, 2, 900))).isTrue();
+        assertThat(Rollback.isLateSuccessor(record, primary(0, 2, 900))).isFalse();
+    }
+
+    @Test
+    void anUnrecordedPrimaryResumesOnlyIfItsFilesShowALaterTimeline() {
+        ClusterRecord withoutBound = ClusterRecord.NONE.writtenBy(1, 2, Set.of());
+
+        assertThat(Rollback.mayBeLaterPrimary(withoutBound, silent(0), NAMES)).isFalse();
+        assertThat(Rollback.mayBeLaterPrimary(withoutBound, primary(0, 1, 100), NAMES)).isFalse();
+        assertThat(
+                        Rollback.mayBeLaterPrimary(
+                                withoutBound, after(2, 50, primary(0, 3, 100)), NAMES))
+                .isTrue();
+    }
+}
