@@ -178,7 +178,6 @@ final class UnreplayedWalTest {
     }
 
     @Test
-    @Tag("night")
     void damagedWalCountsAgainstTheLossLimit() throws Exception {
         try (Faults faults = new Faults(new Trio())) {
             Trio trio = faults.trio();
