@@ -237,7 +237,7 @@ final class Databases implements AutoCloseable {
                 .orElse(reply);
     }
 
-    /// PostgreSQL cannot check the epoch of an order. If the server has a node that could, no step of a failover uses SQL.
+    /// PostgreSQL cannot check the epoch of a command. If the server has a node that could, no step of a failover uses SQL.
     private Reply sendBySql(Order order, Terms terms) {
         int backend = order.backend();
         boolean hasEpochs = terms.epoch().isStored() || records.known().epoch().isStored();

@@ -46,7 +46,7 @@ public final class OrderJson {
                     request -> request.order().kind().totalLimit(),
                     Tls.OPTIONAL);
 
-    /// An order with its conditions, which are a further member of the order's JSON object.
+    /// A command with its conditions, which are a further member of its JSON object.
     record Request(Order order, Terms terms) {
         private static final String TERMS = "terms";
 
