@@ -27,7 +27,7 @@ final class CommitWaitCheck implements AutoCloseable {
     /// How long the standbys must have confirmed nothing.
     private static final Duration SILENCE = Duration.ofMillis(500);
 
-    /// A commit that has taken longer may have waited, and then have been cancelled or released.
+    /// A commit that has taken longer may have waited, and then have been cancelled or released, so the check is repeated.
     private static final Duration PROMPT = Duration.ofSeconds(1);
 
     private static final Duration WAIT_MAX = Duration.ofDays(1);
@@ -38,7 +38,7 @@ final class CommitWaitCheck implements AutoCloseable {
     private volatile @Nullable PgSession session;
     private TimeLimit silence = new TimeLimit(SILENCE);
     private long confirmed = -1;
-    private boolean checked;
+    private volatile boolean checked;
 
     CommitWaitCheck(Sql sql) {
         this.sql = sql;
@@ -66,12 +66,17 @@ final class CommitWaitCheck implements AutoCloseable {
     }
 
     private void check() {
-        try (PgSession open = sql.openSession()) {
+        try (Sql own = sql.separate();
+                PgSession open = own.openSession()) {
             session = open;
-            open.ask("SET synchronous_commit = on", Sql.PATIENCE);
+            open.ask("BEGIN", Sql.PATIENCE);
+            open.ask("SET LOCAL synchronous_commit = on", Sql.PATIENCE);
+            long lsn = Long.parseLong(open.ask(WRITE, Sql.PATIENCE).getFirst().getFirst());
             TimeLimit prompt = new TimeLimit(PROMPT);
-            long lsn = Long.parseLong(open.ask(WRITE, WAIT_MAX).getFirst().getFirst());
-            if (!prompt.spent() && isUnconfirmed(open, lsn)) {
+            open.ask("COMMIT", WAIT_MAX);
+            if (prompt.spent()) {
+                checked = false;
+            } else if (isUnconfirmed(open, lsn)) {
                 failed.set(true);
             }
         } catch (SessionException e) {
@@ -82,10 +87,12 @@ final class CommitWaitCheck implements AutoCloseable {
         }
     }
 
+    /// A standby that claims more WAL than the primary has cannot have this commit.
     private static boolean isUnconfirmed(PgSession open, long lsn) throws SessionException {
         String query =
                 "SELECT 1 WHERE current_setting('synchronous_standby_names') <> ''"
-                        + " AND NOT EXISTS (SELECT FROM pg_stat_replication WHERE flush_lsn - '0/0' > "
+                        + " AND NOT EXISTS (SELECT FROM pg_stat_replication WHERE flush_lsn <= pg_current_wal_flush_lsn()"
+                        + " AND flush_lsn - '0/0' > "
                         + lsn
                         + ")";
         return !open.ask(query, Sql.PATIENCE).isEmpty();

@@ -172,7 +172,12 @@ final class Sql implements AutoCloseable {
         }
     }
 
-    /// Opens a further session, which the caller must close.
+    /// Returns an instance with the same logins, whose sessions are independent of this one's.
+    Sql separate() {
+        return new Sql(logins, keeps);
+    }
+
+    /// Opens a session, which the caller must close. An instance has one session at a time, so it must not also be used for [#ask].
     PgSession openSession() throws SessionException {
         PgSession open = logIn();
         try {

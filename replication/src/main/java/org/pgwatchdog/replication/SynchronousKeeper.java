@@ -227,10 +227,13 @@ final class SynchronousKeeper implements AutoCloseable {
                     "has lost the managed synchronous_standby_names from postgresql.auto.conf: writing it again");
             configure(current, setting, failoverOrders);
         }
-        if (commitWait.findsFault(own) && !records.local().standbys().isEmpty()) {
-            tell(
-                    true,
-                    "has acknowledged a commit that no standby had, probably because a diverged server has connected under a standby's name: switching to a new WAL segment, in which commits wait again");
+        if (commitWait.findsFault(own)) {
+            // While the record lists no standby, the setting may merely not be in effect yet.
+            if (!records.local().standbys().isEmpty()) {
+                tell(
+                        true,
+                        "has acknowledged a commit that no standby had, probably because a diverged server has connected under a standby's name: switching to a new WAL segment, in which commits wait again");
+            }
             current.commitsMayNotHaveWaited();
             Reply _ = databases.epochs().leaveSegment(backend).orThrow();
         }

@@ -11,11 +11,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.pgwatchdog.database.Upstream;
+import org.pgwatchdog.replication.rules.Confirmations;
 import org.pgwatchdog.session.LoginTarget;
 
 /// The ways in which a primary can stop waiting for its standbys while `synchronous_standby_names` appears to be right.
@@ -121,7 +123,17 @@ final class SynchronousCommitTest {
         try (Faults faults = Faults.inSynchronousCluster()) {
             Trio trio = faults.trio();
             trio.sh("echo 'local replication all trust' >>d0/pg_hba.conf; pg_ctl -D d0 reload");
+            // If the node saw this connection, it would distrust the commits for that reason.
+            trio.stopNode(0);
             confirmAhead(trio, faults.flushed(0));
+            trio.until(
+                    "the end of that connection",
+                    () ->
+                            trio.sql(
+                                            0,
+                                            "SELECT 1 FROM pg_stat_replication WHERE client_addr IS NULL")
+                                    .isEmpty());
+            trio.startNode(0);
             trio.awaitRecord(0, 1, 2);
             faults.signal("STOP", 0, "walsender");
             trio.sql(0, "INSERT INTO written VALUES (2)");
@@ -134,6 +146,25 @@ final class SynchronousCommitTest {
                     .isFalse();
             faults.assertCommitsWait(0);
             trio.awaitRecord(0, 1, 2);
+        }
+    }
+
+    @Test
+    void theCheckLeavesTheNodesOwnSessionOpen() throws Exception {
+        try (Trio trio = new Trio("synchronous_standby_names = 'absent'");
+                Sql shared = new Sql(logins(trio.login(0)), true);
+                CommitWaitCheck check = new CommitWaitCheck(shared)) {
+            var session = shared.ask("SELECT pg_backend_pid()");
+            var silent = new Confirmations(1, 1, "absent", false, List.of());
+            trio.until(
+                    "the waiting commit",
+                    () -> {
+                        assertThat(check.findsFault(silent)).isFalse();
+                        return !shared.ask(
+                                        "SELECT 1 FROM pg_stat_activity WHERE wait_event = 'SyncRep'")
+                                .isEmpty();
+                    });
+            assertThat(shared.ask("SELECT pg_backend_pid()")).isEqualTo(session);
         }
     }
 
@@ -177,6 +208,10 @@ final class SynchronousCommitTest {
                                 .isEmpty();
                     });
         }
+    }
+
+    private static Supplier<List<LoginTarget>> logins(LoginTarget only) {
+        return () -> List.of(only);
     }
 
     private static byte[] text(String text) {
