@@ -281,7 +281,8 @@ final class Failover {
         return limit < 0 ? limit : Math.max(0, limit - succession.lossBytes());
     }
 
-    /// A standby that follows a new timeline through the archive removes its own WAL after the switch point.
+    /// A standby that follows a new timeline through the archive removes its own WAL after the switch point. One that cannot
+    /// be kept from doing so is treated like an unreachable standby: it does not prevent the promotion.
     private void suspendArchives(int successor) {
         List<Integer> others =
                 reports.values().stream()
@@ -291,11 +292,20 @@ final class Failover {
                                         && one.receiver().isCutOff())
                         .map(Report::backend)
                         .toList();
-        var _ =
-                Databases.awaitAll(
+        Databases.awaitAll(
                         databases.postAll(
                                 Order.Kind.CUT_OFF, others, -1, new Terms(epoch, 0, true)),
-                        Order.Kind.LOOK.limit());
+                        Order.Kind.LOOK.limit())
+                .forEach((id, reply) -> {
+                    if (!reply.succeeded()) {
+                        notes.add(
+                                "backend "
+                                        + id
+                                        + " may have read the WAL archive during the promotion ("
+                                        + reply.failure().cause()
+                                        + ")");
+                    }
+                });
     }
 
     /// Stores the successor in the cluster record. This fails if the old primary has changed its synchronous standbys
