@@ -24,6 +24,7 @@ make_deb() {
         -e "s|@DEPENDS@|$depends|" -e "s|@MAINTAINER@|$maintainer|" >"$tree/DEBIAN/control"
     find "$tree" -newermt "@$SOURCE_DATE_EPOCH" -exec touch -h -d "@$SOURCE_DATE_EPOCH" {} +
     chmod -R u+rwX,go+rX,go-w "$tree"
+    # shellcheck disable=SC2086
     dpkg-deb --root-owner-group $deb_compression --build "$tree" \
         "$output/pgwatchdog_${version}-1_$architecture.deb" >/dev/null
 }
