@@ -45,7 +45,7 @@ class AutomationIT {
             try (var client = new WritingClient(cluster)) {
                 cluster.sh(
                         0,
-                        "cd %s; dpkg-deb -R pgwatchdog.deb tree; sed -i 's/^Version:.*/Version: %s/' tree/DEBIAN/control; dpkg-deb -Znone -b tree pgwatchdog.deb"
+                        "cd %s; dpkg-deb -R pgwatchdog.deb tree; sed -i 's/^Version:.*/Version: %s/' tree/DEBIAN/control; dpkg-deb -Zzstd -z1 -b tree pgwatchdog.deb"
                                 .formatted(DIRECTORY, NEWER));
                 // The other hosts are reached over SSH, so the test runs no command there that
                 // explains the restart.
@@ -62,7 +62,10 @@ class AutomationIT {
                                 assertThat(cluster.sh(id, "dpkg-query -W pgwatchdog"))
                                         .contains(NEWER));
 
-                cluster.failPower();
+                // In CI, FailoverPredictionIT has a power failure.
+                if (TestEnvironment.isNight()) {
+                    cluster.failPower();
+                }
                 client.assertClusterIsSound();
             }
             removeThePackageEverywhere(cluster);

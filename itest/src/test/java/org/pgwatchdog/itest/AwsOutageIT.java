@@ -29,6 +29,8 @@ import org.pgwatchdog.itest.net.Safety;
 
 /// The README's cluster with both addresses as secondary addresses, while the API fails or AWS ends an instance. The client's
 /// packets go to the interface to which the stand-in has assigned an address. Each step begins with both roles on one host.
+/// In CI, [AwsMethodsIT] has an outage of the API, and `HostEndingDaemonTest` has the notices.
+@Tag("night")
 @RequiresSystemd
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @ExtendWith(Steps.class)
@@ -111,7 +113,6 @@ class AwsOutageIT {
         clientsWriteAtTheHolder();
     }
 
-    @Tag("night")
     @Test
     @Order(3)
     void aKilledDaemonWithdrawsNothing() {
@@ -125,7 +126,6 @@ class AwsOutageIT {
         clientsWriteAtTheHolder();
     }
 
-    @Tag("night")
     @Test
     @Order(4)
     void restartsAndAPowerFailureNeedNeitherTheApiNorMetadata() {
@@ -144,7 +144,6 @@ class AwsOutageIT {
         clientsWriteAtTheHolder();
     }
 
-    @Tag("night")
     @Test
     @Order(5)
     void aScheduledEventMovesTheRolesOnlyWhenTheAddressesCanFollow() {

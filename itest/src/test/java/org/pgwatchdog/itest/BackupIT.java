@@ -100,6 +100,8 @@ class BackupIT extends ProcedureScenario {
         cluster.awaitCluster(1);
     }
 
+    /// In CI, `RebuildTest` creates a standby with such a command.
+    @Tag("night")
     @Test
     @Order(4)
     void standbyIsCreatedFromABackup() {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.pgwatchdog.itest.comparison.PatroniCluster;
 import org.pgwatchdog.itest.net.Safety;
@@ -12,6 +13,8 @@ import org.pgwatchdog.itest.systemd.DebianRelease;
 import org.pgwatchdog.itest.systemd.ManualPage;
 
 /// The procedures of docs/start/from-patroni.md, while a client writes through HAProxy at keepalived's address.
+/// In CI, [SetupBesidePatroniIT] takes over one server from Patroni.
+@Tag("night")
 @RequiresSystemd
 @RunsDatabases
 class FromPatroniIT {

@@ -79,6 +79,8 @@ class HostChangesIT extends ProcedureScenario {
         assertUndisturbed(session, List.of(0, 1, 2));
     }
 
+    /// In CI, [ConfigurationIT] replaces a host, and the next step changes the list of nodes.
+    @Tag("night")
     @Test
     @Order(3)
     void hostIsReplacedByOneWithAnotherName() {
@@ -102,13 +104,16 @@ class HostChangesIT extends ProcedureScenario {
         assertThat(cluster.status()).contains("pg4:9000", "pg4:5432").doesNotContain("pg3:9000");
     }
 
-    /// The previous test has left the name `pg3` unused, so the page's last two names change places.
+    /// If the previous test has left the name `pg3` unused, the page's last two names change places.
     @Test
     @Order(4)
     void fourthHostIsAddedAndCanServeClients() {
         List<String> commands = PAGE.linesAfter("extend the list:");
-        String setup = commands.getFirst().replace("pg3,pg4", "pg4,pg3");
-        install(3, "pg3");
+        boolean renamed = cluster.status().contains("pg4:9000");
+        String added = renamed ? "pg3" : "pg4";
+        String lastTwo = renamed ? "pg4,pg3" : "pg3,pg4";
+        String setup = commands.getFirst().replace("pg3,pg4", lastTwo);
+        install(3, added);
         Session session = openSession();
 
         for (int id : leaderLast()) {
@@ -116,8 +121,8 @@ class HostChangesIT extends ProcedureScenario {
             cluster.type(id, commands.getLast());
             awaitJoined(id);
         }
-        assertThat(refusal(0, setup + ",pg5")).contains("node 3 (pg3) has not joined");
-        cluster.type(3, PAGE.blockAfter(JOIN).replace("pg3", "pg4,pg3"));
+        assertThat(refusal(0, setup + ",pg5")).contains("node 3 (" + added + ") has not joined");
+        cluster.type(3, PAGE.blockAfter(JOIN).replace("pg3", lastTwo));
 
         assertUndisturbed(session, List.of(0, 1, 2, 3));
         assertThat(cluster.status()).contains("3 of 4 needed");

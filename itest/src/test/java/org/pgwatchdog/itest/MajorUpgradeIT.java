@@ -102,6 +102,8 @@ class MajorUpgradeIT extends ProcedureScenario {
         awaitCopiesOfTheSlot();
     }
 
+    /// CI has only the upgrade itself.
+    @Tag("night")
     @Test
     @Order(3)
     void clusterReturnsToVersion15() {
@@ -115,12 +117,8 @@ class MajorUpgradeIT extends ProcedureScenario {
         for (int id : cluster.backends()) {
             assertThat(cluster.sql(id, "SHOW server_version")).startsWith("15.");
         }
-    }
+        client.assertClusterIsSound();
 
-    @Tag("night")
-    @Test
-    @Order(4)
-    void failoverWorksAfterTheReturn() {
         cluster.sh(0, "systemctl kill -s KILL postgresql@15-main");
         cluster.awaitSuccessorOf(0);
     }

@@ -351,6 +351,8 @@ class NewClusterIT {
         awaitRows();
     }
 
+    /// In CI, `RewindTest` rewinds such a server.
+    @Tag("night")
     @Test
     @Order(11)
     void busyPrimaryThatCrashesWithUnsentWalIsRewound() {

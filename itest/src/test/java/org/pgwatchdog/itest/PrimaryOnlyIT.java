@@ -16,6 +16,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestMethodOrder;
@@ -200,6 +201,8 @@ class PrimaryOnlyIT {
         assertThatFirstSessionSurvives(successor);
     }
 
+    /// In CI, the first step takes a standby away during a session.
+    @Tag("night")
     @Test
     @Order(7)
     void lossOfAStandbysHostEndsNoSession() throws SQLException {

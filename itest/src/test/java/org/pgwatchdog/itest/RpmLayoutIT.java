@@ -4,11 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.pgwatchdog.itest.systemd.DebianRelease;
 import org.pgwatchdog.itest.systemd.ManualPage;
 
 /// The tutorial's commands for RHEL, on Debian 13 with the paths and units of the PostgreSQL project's RPMs and with firewalld.
+/// In CI, [NewClusterIT] forms the cluster, and [PackageIT] has a host with the RPM package.
+@Tag("night")
 @RequiresSystemd
 @RunsDatabases
 class RpmLayoutIT {

@@ -12,6 +12,8 @@ import org.pgwatchdog.itest.systemd.ManualPage;
 
 /// The procedures of docs/operate/storage.md. Hosts 1 and 2 get a data directory on a bind mount. `pg_wal` is a link on host 1, and
 /// a mount point on host 2. All hosts have a tablespace on a mount point.
+/// In CI, `VolumesTest` rebuilds and rewinds servers with such volumes.
+@Tag("night")
 @RunsDatabases
 class StorageLayoutIT extends ProcedureScenario {
     private static final String PAGE = "operate/storage.md";
@@ -91,8 +93,6 @@ class StorageLayoutIT extends ProcedureScenario {
         }
     }
 
-    /// In CI, `VolumesTest` checks this.
-    @Tag("night")
     @Test
     @Order(4)
     void rewindAfterAFailoverKeepsThemToo() {

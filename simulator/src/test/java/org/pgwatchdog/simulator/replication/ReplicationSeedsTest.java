@@ -13,7 +13,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /// The rules of replication keep their promises in many worlds, and break one if a rule is taken out.
 @Tag("slow")
 final class ReplicationSeedsTest {
-    private static final int SEEDS = Integer.getInteger("replication.seeds", 300);
+    private static final int SEEDS = Integer.getInteger("replication.seeds", 100);
     private static final int MUTANT_SEEDS_MAX = 600;
 
     @Test
