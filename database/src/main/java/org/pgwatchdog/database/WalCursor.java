@@ -92,16 +92,24 @@ final class WalCursor {
         return found;
     }
 
-    /// A WAL receiver leaves old records with valid checksums in the rest of a recycled page. Their links point back by more than a
-    /// segment, which a current link does only after a very long record.
+    /// A WAL receiver leaves the rest of a page as it was, so old records with valid checksums can follow the last one. They come from a
+    /// recycled segment, or from the page of a switch point, with which `XLogFileCopy` fills the first segment of a timeline. Their links
+    /// point to an earlier page, as otherwise only that of a page's first record does.
     private boolean isLinked(Span record) throws IOException {
         long link = header.getLong(PREVIOUS);
         if (start > 0 || link < 0 || link >= record.start()) {
             return start > 0 && link == start;
         }
-        return record.start() - link <= pages.segmentSize()
-                || end % pages.pageSize() == 0
-                || new WalCursor(pages, link).read(link).filter(it -> it.end() == end).isPresent();
+        WalPages.Page page = pages.read(record.start()).orElse(null);
+        if (page == null || record.start() != page.firstRecord()) {
+            return page != null && link >= page.start();
+        }
+        // The previous record may have been damaged or removed.
+        return page.remaining() == 0
+                || new WalCursor(pages, link)
+                        .read(link)
+                        .map(previous -> previous.end() == record.start())
+                        .orElse(record.start() - link <= pages.segmentSize());
     }
 
     private Optional<Span> read(long from) throws IOException {

@@ -135,9 +135,9 @@ record WalInspection(WalFiles files, String name) implements WalContents {
     private static WalCursor lastRecords(WalPages pages, long from, long lastPage)
             throws IOException {
         for (long start = lastPage; start > from; start -= pages.pageSize()) {
-            long offset = pages.read(start).map(WalInspection::firstRecord).orElse(Long.MAX_VALUE);
-            if (offset < pages.pageSize()) {
-                WalCursor cursor = new WalCursor(pages, start + offset);
+            long first = pages.read(start).map(WalPages.Page::firstRecord).orElse(Long.MAX_VALUE);
+            if (first < start + pages.pageSize()) {
+                WalCursor cursor = new WalCursor(pages, first);
                 if (cursor.readAll()) {
                     return cursor;
                 }
@@ -146,13 +146,6 @@ record WalInspection(WalFiles files, String name) implements WalContents {
         WalCursor cursor = new WalCursor(pages, from);
         boolean _ = cursor.readAll();
         return cursor;
-    }
-
-    private static long firstRecord(WalPages.Page page) {
-        return page.remaining() == 0
-                ? 0
-                : page.headerLength()
-                        + Math.ceilDiv(page.remaining(), WalCursor.ALIGNMENT) * WalCursor.ALIGNMENT;
     }
 
     private Extent extent(long timeline, long end, boolean damaged) throws IOException {

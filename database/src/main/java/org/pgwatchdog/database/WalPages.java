@@ -47,6 +47,13 @@ final class WalPages implements AutoCloseable {
                     : Integer.toUnsignedLong(bytes.getInt(REMAINING_LENGTH));
         }
 
+        /// The LSN after the header and the rest of such a record. It lies beyond this page if no record begins here.
+        long firstRecord() {
+            return start
+                    + headerLength
+                    + Math.ceilDiv(remaining(), WalCursor.ALIGNMENT) * WalCursor.ALIGNMENT;
+        }
+
         /// Whether a crash has left the preceding record incomplete, and the WAL continues here without it.
         boolean abandonsRecord() {
             return (bytes.getShort(FLAGS) & ABANDONS_RECORD) != 0;

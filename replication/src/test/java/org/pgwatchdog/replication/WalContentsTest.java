@@ -138,6 +138,48 @@ final class WalContentsTest {
         }
     }
 
+    /// A promotion fills the rest of the segment with copies of its last page, and `pg_rewind` passes that file on.
+    @Test
+    void theEndIsExactInTheFirstSegmentOfATimeline() throws Exception {
+        try (Faults faults = new Faults(new Trio("autovacuum = off").form())) {
+            Trio trio = faults.trio();
+            String commit =
+                    "SELECT pg_logical_emit_message(true, '', repeat('x', %d)) FROM generate_series(1, %d)";
+            trio.sql(0, "SELECT pg_switch_wal(); " + commit.formatted(1, 250));
+            faults.awaitReceipt(1, 2);
+            faults.lose(0);
+            faults.failOver(1, "");
+            trio.awaitFollowing(2);
+            trio.paused = true;
+            trio.stop(2, "fast");
+            trio.sh("cp d1/pg_wal/00000002* d2/pg_wal/");
+            trio.start(2);
+            trio.paused = false;
+
+            WalContents wal = trio.server(2).walContents();
+            try (Sql primary = trio.session(1);
+                    Sql standby = trio.session(2)) {
+                for (int round = 0; round < 200; round++) {
+                    primary.ask(commit.formatted(round, 1), Trio.PATIENCE);
+                    long written = number(primary, "pg_current_wal_flush_lsn()");
+                    assertThat(
+                                    Polling.until(
+                                            Trio.PATIENCE,
+                                            () ->
+                                                    number(standby, "pg_last_wal_replay_lsn()")
+                                                            >= written))
+                            .isTrue();
+
+                    WalContents.Extent extent = wal.afterReplay(new WalPosition(2, written), 0);
+
+                    assertThat(extent.end().offset())
+                            .isBetween(written, number(primary, "pg_current_wal_flush_lsn()"));
+                    assertThat(extent.damaged()).isFalse();
+                }
+            }
+        }
+    }
+
     /// Reads the end of the WAL, and then undoes the damage.
     private static WalEnd read(Trio trio, long replayed, long received) throws Exception {
         WalContents.Extent extent =
