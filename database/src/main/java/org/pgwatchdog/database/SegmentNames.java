@@ -1,6 +1,7 @@
 package org.pgwatchdog.database;
 
 import java.nio.file.Path;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.regex.Pattern;
 
@@ -9,6 +10,7 @@ import java.util.regex.Pattern;
 /// @param size `wal_segment_size`
 record SegmentNames(long size) {
     private static final Pattern NAME = Pattern.compile("[0-9A-F]{24}");
+    private static final HexFormat HEX = HexFormat.of().withUpperCase();
 
     static boolean isSegment(Path file) {
         return NAME.matcher(Disk.name(file)).matches();
@@ -25,7 +27,9 @@ record SegmentNames(long size) {
     }
 
     String name(long timeline, long number) {
-        return "%08X%08X%08X".formatted(timeline, number / perGroup(), number % perGroup());
+        return HEX.toHexDigits((int) timeline)
+                + HEX.toHexDigits((int) (number / perGroup()))
+                + HEX.toHexDigits((int) (number % perGroup()));
     }
 
     /// The name of a segment in the history of a timeline. A segment with a switch point has the name of the later timeline.

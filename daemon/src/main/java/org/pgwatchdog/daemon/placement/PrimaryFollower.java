@@ -41,7 +41,7 @@ public final class PrimaryFollower implements AutoCloseable {
     private static final Duration CHECK_IN_PAUSE = Duration.ofSeconds(1);
 
     /// The pause before another request to a core that is busy with a change of the backends.
-    private static final Duration BUSY_PAUSE = Duration.ofMillis(100);
+    private static final Duration BUSY_PAUSE = Duration.ofMillis(20);
 
     /// How long the local Pgpool-II waits for the release of the virtual IP.
     private static final Duration RELEASE_MAX = Duration.ofSeconds(2);
