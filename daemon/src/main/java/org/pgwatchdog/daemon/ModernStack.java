@@ -15,6 +15,7 @@ import org.pgwatchdog.core.message.IpcReply;
 import org.pgwatchdog.core.message.PeerAside;
 import org.pgwatchdog.core.message.PeerMessage;
 import org.pgwatchdog.core.model.NodeId;
+import org.pgwatchdog.core.model.VoterMemory;
 import org.pgwatchdog.daemon.ending.LeaderEligibility;
 import org.pgwatchdog.daemon.loop.Core;
 import org.pgwatchdog.daemon.loop.CoreLoop;
@@ -67,8 +68,8 @@ final class ModernStack implements ProtocolStack {
                 settings.cluster().membership().witnessStore()
                         ? Optional.of(WitnessDriver.of(settings, this::offer))
                         : Optional.empty();
-        FlightOrigin.Modern origin =
-                FlightOrigin.Modern.fresh(settings.cluster(), random, votes.remember());
+        VoterMemory memory = votes.remember();
+        FlightOrigin.Modern origin = FlightOrigin.Modern.fresh(settings.cluster(), random, memory);
         this.knownPeers =
                 KnownPeers.read(
                         settings.control().stateDirectory(),
@@ -87,6 +88,9 @@ final class ModernStack implements ProtocolStack {
                         new PeerMessageCodec(authentication),
                         security,
                         callbacks(parts));
+        if (memory instanceof VoterMemory.Remembered(var stored)) {
+            stored.promisedTo().ifPresent(mesh::inheritPromise);
+        }
         this.ipc =
                 new IpcServer(
                         settings.ipc().socket(),
@@ -161,6 +165,11 @@ final class ModernStack implements ProtocolStack {
         return event instanceof Event.OutsideReported
                 ? eligibility.offer(event)
                 : loop.offer(event);
+    }
+
+    @Override
+    public void restoreSocket() throws IOException {
+        ipc.restore();
     }
 
     private void offerOfClient(Event event) {

@@ -22,6 +22,9 @@ interface ProtocolStack extends AutoCloseable {
     /// @throws IOException with one line that names the obstacle and the remedy; the caller must then call [#close]
     void listen(WatchdogSettings settings) throws IOException;
 
+    /// Creates the socket for pgpool's own tools again if its file has been removed.
+    default void restoreSocket() throws IOException {}
+
     /// Starts the core; the listeners are already open.
     ///
     /// @param vipStays how long the virtual IP may stay on this host, where the last process has left it for this one;

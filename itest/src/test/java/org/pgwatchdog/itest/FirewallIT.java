@@ -3,14 +3,18 @@ package org.pgwatchdog.itest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.pgwatchdog.itest.cluster.ClusterNode;
 import org.pgwatchdog.itest.cluster.ClusterPlan;
 import org.pgwatchdog.itest.cluster.Mix;
 import org.pgwatchdog.itest.cluster.NodeKind;
 import org.pgwatchdog.itest.cluster.RunningCluster;
+import org.pgwatchdog.itest.net.Await;
+import org.pgwatchdog.itest.net.Command;
+import org.pgwatchdog.itest.net.Safety;
 
-/// A firewall between the hosts that drops packets without telling either side.
+/// A firewall between the hosts that drops packets without telling either side, or rejects them.
 @RequiresHosts
 class FirewallIT extends OwnClusterScenario {
     /// What clients may notice: the lease may end for a moment.
@@ -39,6 +43,39 @@ class FirewallIT extends OwnClusterScenario {
         cluster.hosts().filterPort(leader.host(), ClusterNode.WATCHDOG_PORT);
 
         goesOn(leader);
+    }
+
+    @Test
+    void aLeaderWhoseConnectionsAreRejectedIsReplacedOnlyAfterItsLease() {
+        label = "rejected-port";
+        ClusterNode leader = start();
+        String rule =
+                "add rule inet firewall in iifname eth0 tcp %s "
+                        + ClusterNode.WATCHDOG_PORT
+                        + " reject with tcp reset;";
+        Set<Integer> before = cluster.hosts().holders();
+
+        leader.host()
+                .run(
+                        Command.PATIENCE,
+                        "nft",
+                        "add table inet firewall; add chain inet firewall in { type filter hook input priority 0; };"
+                                + rule.formatted("dport")
+                                + rule.formatted("sport"))
+                .orThrow();
+
+        Await.untilTrue(
+                "another holder",
+                cluster.timings().recovery(),
+                () -> !before.containsAll(cluster.hosts().holders()));
+        assertThat(cluster.hosts().holders()).as(Safety.ONE_HOLDER).hasSize(1);
+        assertThat(cluster.logs())
+                .allSatisfy(log ->
+                        assertThat(log)
+                                .content()
+                                .doesNotContainPattern(
+                                        "(?s) is lost.*promises made to it no longer apply"));
+        cluster.awaitClients();
     }
 
     private ClusterNode start() {

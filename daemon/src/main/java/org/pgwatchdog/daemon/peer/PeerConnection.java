@@ -6,12 +6,15 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.ChannelOption;
 import io.netty.channel.ChannelPipeline;
 import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.handler.codec.DecoderException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -19,6 +22,7 @@ import org.pgwatchdog.core.event.LinkSide;
 import org.pgwatchdog.core.message.NodeInfo;
 import org.pgwatchdog.core.model.NodeId;
 import org.pgwatchdog.wire.ProtocolException;
+import org.pgwatchdog.wire.peer.OrderPackets;
 import org.pgwatchdog.wire.peer.PeerPacket;
 import org.pgwatchdog.wire.peer.PeerPacketDecoder;
 import org.pgwatchdog.wire.peer.PeerPacketEncoder;
@@ -47,6 +51,9 @@ final class PeerConnection extends SimpleChannelInboundHandler<PeerPacket> {
     /// How long the oldest unsent byte may wait.
     private static final Duration WRITE_TIMEOUT = Duration.ofSeconds(10);
 
+    /// The last packet before a process that keeps running closes a connection. Earlier releases ignore it as an unknown command.
+    private static final byte[] CLOSING = "closing".getBytes(StandardCharsets.US_ASCII);
+
     private final LinkSide side;
     private final Owner owner;
     private final long openedNanos = System.nanoTime();
@@ -58,6 +65,10 @@ final class PeerConnection extends SimpleChannelInboundHandler<PeerPacket> {
     private int pendingWrites;
     private long writeProgressNanos;
     private boolean closing;
+
+    /// Whether a packet has arrived, and the last one was not [#CLOSING].
+    private boolean expectsMore;
+
     private Trust trust = Trust.NONE;
     private @Nullable TlsHandler tls;
     private @Nullable Integer firstSentId;
@@ -84,6 +95,9 @@ final class PeerConnection extends SimpleChannelInboundHandler<PeerPacket> {
         void received(PeerConnection connection, PeerPacket packet);
 
         void closed(PeerConnection connection, String reason);
+
+        /// Whether the peer must be told that the end of this connection is not the exit of this process.
+        boolean announcesClosing(PeerConnection connection);
     }
 
     PeerConnection(LinkSide side, @Nullable NodeId peer, Owner owner) {
@@ -189,10 +203,35 @@ final class PeerConnection extends SimpleChannelInboundHandler<PeerPacket> {
         if (!closing) {
             closeReason = reason;
             closing = true;
+            announceClosing();
         }
         if (channel != null) {
             var _ = channel.close();
         }
+    }
+
+    /// Until the kernel has the announcement, closing the socket resets the connection, which proves nothing either.
+    private void announceClosing() {
+        Channel open = channel;
+        if (open == null
+                || !open.isActive()
+                || firstSentId == null
+                || !owner.announcesClosing(this)) {
+            return;
+        }
+        open.config().setOption(ChannelOption.SO_LINGER, 0);
+        open.writeAndFlush(new PeerPacket(OrderPackets.ORDER, 0, CLOSING))
+                .addListener(written -> {
+                    if (written.isSuccess() && open.isOpen()) {
+                        open.config().setOption(ChannelOption.SO_LINGER, -1);
+                    }
+                });
+    }
+
+    /// Whether a connection that has ended shows the exit of the peer's process: its kernel has sent a FIN that the process had not
+    /// announced. A firewall can reset or refuse a connection, but it does not end one in this way.
+    boolean showsExit() {
+        return expectsMore && !closing;
     }
 
     /// Ends the connection once what was written is sent, or after [#LINGER].
@@ -202,6 +241,7 @@ final class PeerConnection extends SimpleChannelInboundHandler<PeerPacket> {
         }
         closeReason = reason;
         closing = true;
+        announceClosing();
         Channel ending = channel;
         ending.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(ChannelFutureListener.CLOSE);
         var _ =
@@ -244,7 +284,10 @@ final class PeerConnection extends SimpleChannelInboundHandler<PeerPacket> {
     protected void channelRead0(ChannelHandlerContext context, PeerPacket packet) {
         unreadBytes -= HEADER_LENGTH + packet.payload().length;
         packetBeganNanos = System.nanoTime();
-        if (!closing) {
+        expectsMore =
+                packet.typeCode() != OrderPackets.ORDER
+                        || !Arrays.equals(packet.payload(), CLOSING);
+        if (!closing && expectsMore) {
             owner.received(this, packet);
         }
     }

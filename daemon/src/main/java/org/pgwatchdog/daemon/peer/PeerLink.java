@@ -36,6 +36,8 @@ final class PeerLink {
     private String lastSource = "";
     private boolean introduced;
     private boolean stamped;
+    private boolean pgwatchdog;
+    private boolean mayHoldPromise;
     private long attempt;
     private boolean connecting;
     private long connectingSinceNanos;
@@ -119,6 +121,7 @@ final class PeerLink {
         PeerConnection older = inbound;
         inbound = connection;
         lastSource = connection.remoteAddress();
+        pgwatchdog = !ofNative;
         stamped = false;
         if (older == null) {
             return false;
@@ -187,6 +190,23 @@ final class PeerLink {
     /// The peer's last packet said when it was sent: it is a pgwatchdog node.
     void stamped() {
         stamped = true;
+        pgwatchdog = true;
+        mayHoldPromise = true;
+    }
+
+    /// Whether the peer was a pgwatchdog node when it was last heard.
+    boolean isPgwatchdog() {
+        return pgwatchdog;
+    }
+
+    /// Sets whether a process of the peer may run and rely on a promise of this node.
+    void setMayHoldPromise(boolean may) {
+        mayHoldPromise = may;
+    }
+
+    /// While this is true, a refused connection does not count as the exit of the peer, because a firewall can be its cause.
+    boolean mayHoldPromise() {
+        return mayHoldPromise;
     }
 
     /// True if packets without content may say when they were sent, which natives would not expect.

@@ -88,6 +88,7 @@ public final class PeerMesh implements AutoCloseable, Peers, RequestChannel, Pee
     private volatile Consumer<Boolean> duplicateListener = _ -> {};
     private boolean refusedAsDuplicate;
     private boolean closing;
+    private boolean exiting;
 
     /// How the mesh reaches the rest of its node.
     ///
@@ -143,6 +144,11 @@ public final class PeerMesh implements AutoCloseable, Peers, RequestChannel, Pee
         List<InetAddress> addresses = HostNames.resolve(host, RESOLVE_TIMEOUT);
         duplicates.resolved(host, addresses);
         return addresses;
+    }
+
+    /// Notes that an earlier process of this node has stored a promise to this node ID. Call it before [#listen].
+    public void inheritPromise(NodeId holder) {
+        Optional.ofNullable(links.get(holder)).ifPresent(link -> link.setMayHoldPromise(true));
     }
 
     /// The hosts that are refused as duplicates of peers.
@@ -301,6 +307,7 @@ public final class PeerMesh implements AutoCloseable, Peers, RequestChannel, Pee
             if (bound != null) {
                 var _ = bound.close();
             }
+            exiting = true;
             links.values().forEach(link -> link.disconnect("this node ends"));
             for (PeerConnection connection : Set.copyOf(connections)) {
                 connection.closeAfterFlush("this node ends");
@@ -356,6 +363,9 @@ public final class PeerMesh implements AutoCloseable, Peers, RequestChannel, Pee
         if (connection.peer().isPresent()) {
             NodeId peer = connection.peer().get();
             if (link(peer).forget(connection)) {
+                if (connection.showsExit()) {
+                    link(peer).setMayHoldPromise(false);
+                }
                 orderRpc.disconnected(peer);
                 tell(new Event.LinkClosed(peer, connection.side(), reason));
             }
@@ -365,6 +375,13 @@ public final class PeerMesh implements AutoCloseable, Peers, RequestChannel, Pee
                     connection.remoteAddress(),
                     reason);
         }
+    }
+
+    @Override
+    public boolean announcesClosing(PeerConnection connection) {
+        return !exiting
+                && connection.trust() == PeerConnection.Trust.FULL
+                && connection.peer().map(this::link).filter(PeerLink::isPgwatchdog).isPresent();
     }
 
     private void tellIfEmptied() {
@@ -592,7 +609,9 @@ public final class PeerMesh implements AutoCloseable, Peers, RequestChannel, Pee
     private void failed(PeerLink link, long attempt, boolean refused, String reason) {
         if (link.isConnecting(attempt)) {
             link.endConnecting();
-            tell(new Event.ConnectFailed(link.address().id(), refused, reason));
+            tell(
+                    new Event.ConnectFailed(
+                            link.address().id(), refused && !link.mayHoldPromise(), reason));
         }
     }
 

@@ -93,7 +93,7 @@ class DuplicatePeerTest extends MeshFixture {
         awaitAdmissions(2);
         zero.mesh.disconnect(ONE);
 
-        assertThat(dialed.readToEnd()).isEmpty();
+        assertThat(dialed.readToEnd()).isEqualTo(closingPacket());
     }
 
     @Test

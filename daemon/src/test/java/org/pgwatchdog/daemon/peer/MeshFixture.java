@@ -11,6 +11,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -80,6 +81,11 @@ class MeshFixture {
         Optional<PeerExtension> extension = Optional.of(new PeerExtension(PeerExtension.LEVEL, 0));
         return codec(key)
                 .encode(commandId, new PeerMessage.AddNode(Samples.info(id, ports[id], extension)));
+    }
+
+    /// What a node that keeps running sends before it closes a connection to a pgwatchdog.
+    static byte[] closingPacket() {
+        return "o\0\0\0\0\0\0\0\7closing".getBytes(StandardCharsets.US_ASCII);
     }
 
     static PeerMessageCodec codec(String key) {

@@ -140,6 +140,11 @@ final class PeerDialerTest {
 
     private static final class NoOwner implements PeerConnection.Owner {
         @Override
+        public boolean announcesClosing(PeerConnection connection) {
+            return false;
+        }
+
+        @Override
         public void opened(PeerConnection connection) {}
 
         @Override

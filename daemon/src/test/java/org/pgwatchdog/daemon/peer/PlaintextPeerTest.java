@@ -116,7 +116,7 @@ class PlaintextPeerTest extends MeshFixture {
         side(1, "key", PeerTlsMode.AUTO);
         zero.mesh.connect(ONE);
 
-        assertThat(earlier.readToEnd()).isEmpty();
+        assertThat(earlier.readToEnd()).isEqualTo(closingPacket());
         assertThat(zero.mesh.isSecure(ONE)).isTrue();
     }
 
