@@ -121,14 +121,17 @@ class WitnessStoreTest {
         assertThat(store(true).replace("\"gone\"", RECORD).record()).isEqualTo(WitnessRecord.NONE);
     }
 
-    @Test
-    void aConflictOfS3IsAWriteThatDidNotHappen() throws IOException {
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aConflictOfS3IsAWriteThatDidNotHappen(boolean ofAws) throws IOException {
         WitnessStore store = store(true);
         String version = store.replace(WitnessRecord.NO_VERSION, RECORD).version();
         aws.faults()
                 .add(
                         FaultMatch.action("s3:PutObject"),
-                        FaultEffect.Fail.conditionalRequestConflict(),
+                        ofAws
+                                ? FaultEffect.Fail.conditionalRequestConflict()
+                                : new FaultEffect.Fail(409, "OperationAborted", "try again"),
                         1);
 
         assertThat(store.replace(version, RECORD))

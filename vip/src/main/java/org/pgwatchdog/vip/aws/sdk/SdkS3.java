@@ -97,7 +97,7 @@ public final class SdkS3 implements AutoCloseable {
         Answer answer = send(request, text);
         boolean refused =
                 answer.head().statusCode() == 412
-                        || answer.code().equals("ConditionalRequestConflict")
+                        || answer.head().statusCode() == 409
                         || (etag.isPresent() && answer.lacksKey());
         return refused ? Optional.empty() : Optional.of(etag("PutObject", answer));
     }
