@@ -161,7 +161,37 @@ Mappings:
         [Install]
         WantedBy=multi-user.target
         END
-        systemctl enable --now --no-block pgwatchdog-stack
+        cat >signal <<'END'
+        # Tells CloudFormation whether the cluster has become ready within $1 seconds. Only a new stack waits for this.
+        value() { sed -n "s/^$1=//p" node; }
+        call() { timeout 120 aws --region "$(value region)" "$@"; }
+        ready='import json, sys; s = json.load(sys.stdin); sys.exit(not s["failover"]["ready"] or s["clients"]["state"] == "not-served")'
+        end=$(($(date +%s) + $1)) result=SUCCESS
+        until [ -e prepared ] && pgwatchdog status --json 2>/dev/null | python3 -c "$ready" 2>/dev/null; do
+            [ "$(date +%s)" -lt $end ] || { result=FAILURE; break; }
+            sleep 15
+        done
+        if [ $result = FAILURE ]; then
+            { date; if [ -e prepared ]; then pgwatchdog status; else journalctl -o cat -n 12 -t pgwatchdog-stack; fi; } 2>&1 |
+                tr -cd '\n -z' | head -c 4000 | tee reason
+            call ssm put-parameter --name "/pgwatchdog/$(value stack)/not-ready/node-$(value node)" --type String --overwrite --value file://reason
+        fi
+        call cloudformation signal-resource --stack-name "$(value stack)" --logical-resource-id "Group$(value node)" \
+            --unique-id "$(cat /var/lib/cloud/data/instance-id)" --status $result
+        touch signaled
+        END
+        cat >/etc/systemd/system/pgwatchdog-stack-signal.service <<'END'
+        [Unit]
+        Description=Report to CloudFormation (pgwatchdog)
+        ConditionPathExists=!/var/lib/pgwatchdog-stack/signaled
+        [Service]
+        WorkingDirectory=/var/lib/pgwatchdog-stack
+        ExecStart=/bin/sh ./signal 1200
+        StandardOutput=journal+console
+        [Install]
+        WantedBy=multi-user.target
+        END
+        systemctl enable --now --no-block pgwatchdog-stack pgwatchdog-stack-signal
 
 Resources:
   # Each new instance reads these lines as data. No shell evaluates them.
@@ -278,6 +308,12 @@ Resources:
                   StringNotEquals:
                     ssm:Overwrite: 'true'
               - Effect: Allow
+                Action: ssm:PutParameter
+                Resource: !Sub arn:${AWS::Partition}:ssm:${AWS::Region}:${AWS::AccountId}:parameter/pgwatchdog/${AWS::StackName}/not-ready/*
+              - Effect: Allow
+                Action: cloudformation:SignalResource
+                Resource: !Ref AWS::StackId
+              - Effect: Allow
                 Action: ec2:AttachVolume
                 Resource:
                   - !Sub
@@ -303,11 +339,15 @@ Resources:
   # Node 0
   Interface0:
     Type: AWS::EC2::NetworkInterface
+    # Older releases of cfn-lint do not know the last property.
+    Metadata: {cfn-lint: {config: {ignore_checks: [E3002]}}}
     Properties:
       SubnetId: !Select [0, !Ref SubnetIds]
       PrivateIpAddress: !Select [0, !Split [',', !Ref NodeAddresses]]
       GroupSet: [!Ref SecurityGroup]
       SourceDestCheck: false
+      # Newer instance types would forget a connection that is idle for 350 s.
+      ConnectionTrackingSpecification: {TcpEstablishedTimeout: 86400}
   Volume0:
     Type: AWS::EC2::Volume
     Condition: CreateVolume0
@@ -347,6 +387,7 @@ Resources:
   Group0:
     Type: AWS::AutoScaling::AutoScalingGroup
     DependsOn: [Settings, WatchdogBetweenNodes, HeartbeatBetweenNodes, PgpoolBetweenNodes, PostgresqlBetweenNodes]
+    CreationPolicy: {ResourceSignal: {Count: 1, Timeout: PT30M}}
     Properties:
       AvailabilityZones: [!Select [0, !Split [',', !Ref Zones]]]
       LaunchTemplate: {LaunchTemplateId: !Ref LaunchTemplate0, Version: !GetAtt LaunchTemplate0.LatestVersionNumber}
@@ -360,11 +401,15 @@ Resources:
   # Node 1
   Interface1:
     Type: AWS::EC2::NetworkInterface
+    # Older releases of cfn-lint do not know the last property.
+    Metadata: {cfn-lint: {config: {ignore_checks: [E3002]}}}
     Properties:
       SubnetId: !Select [1, !Ref SubnetIds]
       PrivateIpAddress: !Select [1, !Split [',', !Ref NodeAddresses]]
       GroupSet: [!Ref SecurityGroup]
       SourceDestCheck: false
+      # Newer instance types would forget a connection that is idle for 350 s.
+      ConnectionTrackingSpecification: {TcpEstablishedTimeout: 86400}
   Volume1:
     Type: AWS::EC2::Volume
     Condition: CreateVolume1
@@ -404,6 +449,7 @@ Resources:
   Group1:
     Type: AWS::AutoScaling::AutoScalingGroup
     DependsOn: [Settings, WatchdogBetweenNodes, HeartbeatBetweenNodes, PgpoolBetweenNodes, PostgresqlBetweenNodes]
+    CreationPolicy: {ResourceSignal: {Count: 1, Timeout: PT30M}}
     Properties:
       AvailabilityZones: [!Select [1, !Split [',', !Ref Zones]]]
       LaunchTemplate: {LaunchTemplateId: !Ref LaunchTemplate1, Version: !GetAtt LaunchTemplate1.LatestVersionNumber}
@@ -417,11 +463,15 @@ Resources:
   # Node 2
   Interface2:
     Type: AWS::EC2::NetworkInterface
+    # Older releases of cfn-lint do not know the last property.
+    Metadata: {cfn-lint: {config: {ignore_checks: [E3002]}}}
     Properties:
       SubnetId: !Select [2, !Ref SubnetIds]
       PrivateIpAddress: !Select [2, !Split [',', !Ref NodeAddresses]]
       GroupSet: [!Ref SecurityGroup]
       SourceDestCheck: false
+      # Newer instance types would forget a connection that is idle for 350 s.
+      ConnectionTrackingSpecification: {TcpEstablishedTimeout: 86400}
   Volume2:
     Type: AWS::EC2::Volume
     Condition: CreateVolume2
@@ -461,6 +511,7 @@ Resources:
   Group2:
     Type: AWS::AutoScaling::AutoScalingGroup
     DependsOn: [Settings, WatchdogBetweenNodes, HeartbeatBetweenNodes, PgpoolBetweenNodes, PostgresqlBetweenNodes]
+    CreationPolicy: {ResourceSignal: {Count: 1, Timeout: PT30M}}
     Properties:
       AvailabilityZones: [!Select [2, !Split [',', !Ref Zones]]]
       LaunchTemplate: {LaunchTemplateId: !Ref LaunchTemplate2, Version: !GetAtt LaunchTemplate2.LatestVersionNumber}

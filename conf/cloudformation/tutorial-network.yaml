@@ -77,6 +77,25 @@ Resources:
       VpcId: !Ref Vpc
       SecurityGroupIngress:
         - {IpProtocol: tcp, FromPort: 443, ToPort: 443, CidrIp: 10.0.0.0/16}
+  # AWS chooses the endpoint's addresses, so in the nodes' subnets it could take that of a node.
+  EndpointSubnet0:
+    Type: AWS::EC2::Subnet
+    Properties: {VpcId: !Ref Vpc, CidrBlock: 10.0.8.0/28, AvailabilityZone: !Select [0, !GetAZs '']}
+  EndpointAssociation0:
+    Type: AWS::EC2::SubnetRouteTableAssociation
+    Properties: {SubnetId: !Ref EndpointSubnet0, RouteTableId: !Ref PrivateTable}
+  EndpointSubnet1:
+    Type: AWS::EC2::Subnet
+    Properties: {VpcId: !Ref Vpc, CidrBlock: 10.0.8.16/28, AvailabilityZone: !Select [1, !GetAZs '']}
+  EndpointAssociation1:
+    Type: AWS::EC2::SubnetRouteTableAssociation
+    Properties: {SubnetId: !Ref EndpointSubnet1, RouteTableId: !Ref PrivateTable}
+  EndpointSubnet2:
+    Type: AWS::EC2::Subnet
+    Properties: {VpcId: !Ref Vpc, CidrBlock: 10.0.8.32/28, AvailabilityZone: !Select [2, !GetAZs '']}
+  EndpointAssociation2:
+    Type: AWS::EC2::SubnetRouteTableAssociation
+    Properties: {SubnetId: !Ref EndpointSubnet2, RouteTableId: !Ref PrivateTable}
   Endpoint:
     Type: AWS::EC2::VPCEndpoint
     Properties:
@@ -84,7 +103,7 @@ Resources:
       ServiceName: !Sub com.amazonaws.${AWS::Region}.ec2
       VpcEndpointType: Interface
       PrivateDnsEnabled: true
-      SubnetIds: [!Ref Subnet0, !Ref Subnet1, !Ref Subnet2]
+      SubnetIds: [!Ref EndpointSubnet0, !Ref EndpointSubnet1, !Ref EndpointSubnet2]
       SecurityGroupIds: [!Ref EndpointGroup]
 
   ClientGroup:

@@ -28,6 +28,7 @@ import org.pgwatchdog.itest.aws.StackNode;
 import org.pgwatchdog.itest.net.Await;
 import org.pgwatchdog.itest.net.Command;
 import org.pgwatchdog.itest.net.Safety;
+import org.pgwatchdog.itest.systemd.ManualPage;
 
 /// The stack of the tutorial in moto, and the decisions of the boot procedure on its node 0, whose peers never run.
 @RequiresSystemd
@@ -144,8 +145,7 @@ class AwsBootIT {
         assertThat(attempt()).contains("part of a new cluster", "has started its services");
         node.sh("systemctl start pgwatchdog; systemctl is-active pgwatchdog");
         assertThat(node.sh("findmnt -no SOURCE /var/lib/pgwatchdog")).contains("/dev/nvme1n1");
-        node.sh(
-                "systemctl stop pgwatchdog; systemctl kill -s KILL pgpool2; systemctl stop pgpool2 'postgresql@*'");
+        node.sh("systemctl stop pgwatchdog; systemctl stop pgpool2 'postgresql@*'");
     }
 
     @Test
@@ -233,6 +233,16 @@ class AwsBootIT {
         assertThat(log).as(Safety.ONE_PRIMARY).doesNotContain("part of a new cluster");
         assertThat(log).contains("--join needs a running cluster");
         assertDaemonCannotStart();
+
+        // A stack is in the same state if it has the name of one that was rolled back.
+        node.sh(
+                "systemctl stop pgwatchdog-stack-signal; cd /var/lib/pgwatchdog-stack; sh ./signal 0");
+        assertThat(stack.signals())
+                .contains(
+                        "LogicalResourceId=Group0", "UniqueId=" + node.instance(), "Status=FAILURE")
+                .doesNotContain("SUCCESS");
+        assertThat(stack.type(new ManualPage("aws/aws-stack.md").blockAfter("To see the reason:")))
+                .contains("was written for another volume");
     }
 
     @Test

@@ -37,6 +37,15 @@ class AwsTemplateIT {
         lint("shellcheck", "../packaging/deb/aws-boot");
     }
 
+    @Test
+    void theEndpointOfTheTutorialIsInNoSubnetOfANode() throws IOException {
+        assertThat(Files.readAllLines(Path.of("../conf/cloudformation/tutorial-network.yaml")))
+                .filteredOn(line -> line.contains("SubnetIds: "))
+                .singleElement()
+                .asString()
+                .doesNotContain("!Ref Subnet");
+    }
+
     /// moto ignores these properties.
     @Test
     void allNodesAreAlikeAndKeepTheirEncryptedVolumes() throws IOException {
@@ -49,6 +58,8 @@ class AwsTemplateIT {
                         "Encrypted: true\n",
                         "HttpTokens: required",
                         "SourceDestCheck: false",
+                        "TcpEstablishedTimeout: 86400",
+                        "CreationPolicy: {ResourceSignal:",
                         "MaxSize: '1'")
                 .doesNotContain("UpdatePolicy", "MultiAttachEnabled");
         for (int node = 1; node < 3; node++) {

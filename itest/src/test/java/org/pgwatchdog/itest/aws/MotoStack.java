@@ -70,6 +70,13 @@ public final class MotoStack implements AutoCloseable {
                 .output();
     }
 
+    /// The parameters of each call of `SignalResource`, one call on each line.
+    public String signals() {
+        return type("python3 -c \"import urllib.request as r; print(r.urlopen('%s/signals').read().decode())\""
+                        .formatted(Moto.URL))
+                .strip();
+    }
+
     /// From now on, traffic follows moto's routes.
     public void followRoutes() {
         vpc.followRoutes();
