@@ -19,7 +19,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Terminates the primary of this host if its crash recovery exceeds `replication_crash_recovery_timeout` and [CrashFailover] has
-/// no objection. The cluster then replaces it like any primary that has exited.
+/// no objection. The cluster then replaces it like any primary that has exited. It also checks for an [UnrequestedShutdown].
 ///
 /// It has a thread of its own, because the [StandbySupervisor] looks too seldom and can be waiting for the server.
 final class CrashRecoveryWatch implements AutoCloseable {
@@ -41,6 +41,7 @@ final class CrashRecoveryWatch implements AutoCloseable {
     private final Supplier<Duration> timeout;
     private final int backend;
     private final CrashRecoveryProgress progress;
+    private final UnrequestedShutdown shutdown;
     private final PeriodicWatch watch;
     private TimeLimit decision = new TimeLimit(Duration.ZERO);
     private String loggedObjection = "";
@@ -55,6 +56,7 @@ final class CrashRecoveryWatch implements AutoCloseable {
         this.timeout = timeout;
         this.backend = database.member().backend();
         this.progress = new CrashRecoveryProgress(server, this::hurry);
+        this.shutdown = new UnrequestedShutdown(backend, server, cluster);
         this.watch =
                 new PeriodicWatch(
                                 "crash-recovery-" + backend,
@@ -76,6 +78,7 @@ final class CrashRecoveryWatch implements AutoCloseable {
             Optional<Duration> elapsed = progress.update();
             if (elapsed.isEmpty()) {
                 loggedObjection = "";
+                shutdown.check();
                 return;
             }
             database.lastAnswer().invalidate();

@@ -129,7 +129,7 @@ final class Database implements AutoCloseable {
         try {
             Optional<String> socket =
                     local.isPresent() ? local.get().data().socketDirectory() : Optional.empty();
-            if (socket.isPresent()) {
+            if (socket.isPresent() && local.get().data().missingSocket().isEmpty()) {
                 DataDirectory data = local.get().data();
                 String owner = Files.getOwner(data.path()).getName();
                 return List.of(
