@@ -14,6 +14,7 @@ import org.pgwatchdog.command.CommandOutcome;
 import org.pgwatchdog.command.CommandRunner;
 import org.pgwatchdog.command.progress.LongStep;
 import org.pgwatchdog.database.messages.ProgramFailure;
+import org.pgwatchdog.database.service.UnitRequests;
 
 /// PostgreSQL's own programs for one data directory, from the installation that last ran the server.
 ///
@@ -72,7 +73,7 @@ final class PostgresPrograms {
     /// @param limit how long to wait until it accepts connections; it goes on starting after that
     CommandOutcome start(Optional<Path> log, Duration limit) {
         try {
-            Optional<CommandOutcome> byUnit = UnitStart.of(data, limit);
+            Optional<CommandOutcome> byUnit = UnitRequests.send(data.path().toString(), limit);
             if (byUnit.isPresent()) {
                 return byUnit.get();
             }

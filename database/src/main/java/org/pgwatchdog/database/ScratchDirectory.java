@@ -22,6 +22,20 @@ final class ScratchDirectory implements TrialConfiguration {
     private static final Duration LIMIT = Duration.ofSeconds(10);
     private static final int COMPUTES_MEMORY_SINCE = 15;
     private static final int ERROR_LINES_MAX = 3;
+    private static final int IO_METHOD_SINCE = 18;
+
+    /// In this mode, PostgreSQL creates its shared memory and its rings for `io_uring`, which the kernel can forbid, and exits.
+    private static final List<String> ALLOCATE = List.of("--check");
+
+    private static final List<String> SMALL_MEMORY =
+            List.of(
+                    "-c",
+                    "shared_buffers=1MB",
+                    "-c",
+                    "huge_pages=off",
+                    "-c",
+                    "dynamic_shared_memory_type=posix");
+
     private static final String CONTROL = "global/pg_control";
 
     /// TLS is off, because the path of the certificate can be relative, and its key can need a passphrase.
@@ -109,11 +123,23 @@ final class ScratchDirectory implements TrialConfiguration {
         }
         var checks = new StartupChecks(data, this);
         long number = StartupChecks.number(valueIn(size));
-        return computes ? checks.afterPostgres(number << 20) : checks.insteadOfPostgres(number);
+        Optional<String> error =
+                computes ? checks.afterPostgres(number << 20) : checks.insteadOfPostgres(number);
+        if (error.isPresent()
+                || data.version() < IO_METHOD_SINCE
+                || !value("io_method").orElse("").equals("io_uring")) {
+            return error;
+        }
+        Optional<String> refusal = errorIn(run(ALLOCATE, SMALL_MEMORY));
+        return refusal.isPresent() ? refusal : checks.ofRingDescriptors();
     }
 
     private CommandOutcome show(String name) throws IOException {
-        List<String> words = Stream.concat(Stream.of("-C", name), options.stream()).toList();
+        return run(List.of("-C", name), List.of());
+    }
+
+    private CommandOutcome run(List<String> mode, List<String> overrides) throws IOException {
+        List<String> words = Stream.of(mode, options, overrides).flatMap(List::stream).toList();
         CommandOutcome outcome = PostgresPrograms.of(data).attempt("postgres", words, "", LIMIT);
         if (!(outcome instanceof CommandOutcome.Exited)) {
             throw new IOException("could not run postgres: " + PostgresPrograms.complaint(outcome));

@@ -1,6 +1,7 @@
 package org.pgwatchdog.database;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -15,6 +16,11 @@ record StartupChecks(DataDirectory data, TrialConfiguration trial) {
 
     /// The other shared memory with the default settings, including the largest automatic `wal_buffers`.
     private static final long OTHER_BYTES = 24 << 20;
+
+    /// The rings of the auxiliary processes, the sockets, and the 58 descriptors that PostgreSQL requires to be free.
+    private static final long OTHER_DESCRIPTORS = 80;
+
+    private static final Pattern OPEN_FILES = Pattern.compile("Max open files +([0-9]+)");
 
     private static final Pattern SEGMENT = Pattern.compile("Bytes per WAL segment: *([0-9]+)");
 
@@ -40,6 +46,10 @@ record StartupChecks(DataDirectory data, TrialConfiguration trial) {
             return Optional.of(
                     "ssl_min_protocol_version cannot be higher than ssl_max_protocol_version");
         }
+        Optional<String> conflict = new StoredStateChecks(data, trial).startupError();
+        if (conflict.isPresent()) {
+            return conflict;
+        }
         var memory = new HostMemory(Path.of("/"));
         if (!text("huge_pages").equals("on")) {
             return memory.lackOfMemory(sharedBytes);
@@ -51,6 +61,34 @@ record StartupChecks(DataDirectory data, TrialConfiguration trial) {
                 sharedBytes,
                 number(text("huge_page_size")),
                 data.postmaster().map(Postmaster::pid));
+    }
+
+    /// With `io_method = io_uring`, the postmaster opens a file descriptor for each possible process. Its limit is usually lower than
+    /// that of a trial, which inherits the limit of Java.
+    Optional<String> ofRingDescriptors() throws IOException {
+        Optional<Postmaster> running = data.postmaster();
+        Matcher limit =
+                OPEN_FILES.matcher(
+                        running.isPresent()
+                                ? Files.readString(ProcessStat.file(running.get().pid(), "limits"))
+                                : "");
+        long needed = OTHER_DESCRIPTORS;
+        for (String name :
+                List.of(
+                        "max_connections",
+                        "autovacuum_worker_slots",
+                        "max_worker_processes",
+                        "max_wal_senders")) {
+            needed += number(text(name));
+        }
+        return limit.find() && number(limit.group(1)) < needed
+                ? Optional.of(
+                        "io_method = io_uring needs about "
+                                + needed
+                                + " open files, but the server may have "
+                                + limit.group(1)
+                                + "; raise LimitNOFILE in its unit, and restart it first")
+                : Optional.empty();
     }
 
     private String text(String name) throws IOException {

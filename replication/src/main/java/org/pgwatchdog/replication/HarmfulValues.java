@@ -1,6 +1,7 @@
 package org.pgwatchdog.replication;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -15,6 +16,12 @@ import org.pgwatchdog.database.configuration.MemoryInfo;
 record HarmfulValues(Settings settings, int servers) {
     /// The name by which [Settings] is asked for the directory of the libraries.
     static final String LIBDIR = "$libdir";
+
+    /// The name by which it is asked for the number of prepared transactions. Until a checkpoint, they have no files.
+    static final String PREPARED = "$prepared";
+
+    /// PostgreSQL accepts 64, but does not start unless 58 descriptors are left after it has opened its sockets and pipes.
+    private static final int FILES_MIN = 80;
 
     private static final int BLOCK_BYTES = 8192;
 
@@ -65,14 +72,18 @@ record HarmfulValues(Settings settings, int servers) {
         }
         return switch (name) {
             case "max_wal_senders", "max_replication_slots" ->
-                    Optional.of(
-                                    name
-                                            + " must be at least "
-                                            + (servers + 2)
-                                            + " for the standbys and a base backup")
-                            .filter(_ -> Long.parseLong(value) < servers + 2);
+                    below(name, value, servers + 2L, "the standbys and a base backup");
             case "max_connections", "superuser_reserved_connections", "reserved_connections" ->
                     ofConnections(name, value);
+            case "max_prepared_transactions" ->
+                    below(
+                            name,
+                            value,
+                            Long.parseLong("0" + settings.get(PREPARED)),
+                            "the existing prepared transactions");
+            case "max_files_per_process" -> below(name, value, FILES_MIN, "a start of PostgreSQL");
+            case "logging_collector" -> value.equals("on") ? ofLogDirectory() : Optional.empty();
+            case "wal_level", "sync_replication_slots" -> ofSlotSynchronization();
             case "shared_buffers", "wal_buffers" -> ofMemory(name, value);
             case "shared_preload_libraries",
                     "session_preload_libraries",
@@ -83,6 +94,29 @@ record HarmfulValues(Settings settings, int servers) {
                                     "the library " + library + " is not installed on this host");
             default -> Optional.empty();
         };
+    }
+
+    private static Optional<String> below(String name, String value, long least, String purpose) {
+        return Optional.of(name + " must be at least " + least + " for " + purpose)
+                .filter(_ -> Long.parseLong(value) < least);
+    }
+
+    /// The postmaster creates only the last component of the path, and exits if it cannot open the first file.
+    private Optional<String> ofLogDirectory() throws IOException {
+        Path directory =
+                Path.of(settings.get("data_directory")).resolve(settings.get("log_directory"));
+        Path needed = Files.exists(directory) ? directory : directory.resolve("..").normalize();
+        return Files.isWritable(needed)
+                ? Optional.empty()
+                : Optional.of("PostgreSQL could not write to its log_directory " + directory);
+    }
+
+    /// The standbys of early minor releases of PostgreSQL 17 exit in this case.
+    private Optional<String> ofSlotSynchronization() throws IOException {
+        return settings.get("sync_replication_slots").equals("on")
+                        && !settings.get("wal_level").equals("logical")
+                ? Optional.of("sync_replication_slots = on requires wal_level = logical")
+                : Optional.empty();
     }
 
     private Optional<String> ofConnections(String name, String value) throws IOException {

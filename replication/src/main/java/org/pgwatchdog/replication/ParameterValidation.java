@@ -84,6 +84,12 @@ record ParameterValidation(
                 }
             }
             case "data_checksums" -> files.hasChecksums() ? "on" : "off";
+            case HarmfulValues.PREPARED ->
+                    owner.isPresent()
+                            ? owner.get()
+                                    .row(2, "SELECT count(*), 1 FROM pg_prepared_xacts")
+                                    .getFirst()
+                            : "";
             case HarmfulValues.LIBDIR ->
                     owner.isPresent()
                             ? owner.get()

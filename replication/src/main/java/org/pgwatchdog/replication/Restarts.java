@@ -55,6 +55,9 @@ record Restarts(Databases databases, Cluster cluster) {
             throw StepFailure.of(e);
         }
         Details details = report.details();
+        if (details.warning(Trouble.Code.CONFIGURATION_ERROR).isEmpty()) {
+            requireStartable(database);
+        }
         Details configured =
                 new Details(
                         details.history(),
@@ -70,6 +73,14 @@ record Restarts(Databases databases, Cluster cluster) {
                 WalHistory.NONE,
                 0,
                 false);
+    }
+
+    /// The files may have been edited by hand, or a slot may have been created since `database set` checked them.
+    private static void requireStartable(Database database) throws StepFailure {
+        Optional<String> error = database.server().startupError();
+        if (error.isPresent()) {
+            throw StepFailure.of("PostgreSQL would not start again: " + error.get());
+        }
     }
 
     /// Restarts a server of this host.

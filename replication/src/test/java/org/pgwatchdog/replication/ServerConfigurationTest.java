@@ -65,6 +65,7 @@ class ServerConfigurationTest {
         "shared_buffers, 7TB, 90 % of this host's memory",
         "huge_pages, on, needs shared_memory_type",
         "ssl_min_protocol_version, TLSv1.3, cannot be higher",
+        "max_files_per_process, 64, must be at least",
         "work_mem, lots, invalid value for parameter",
         "lc_messages, absent, invalid value for parameter",
         "work_meme, 4MB, unrecognized configuration parameter",
