@@ -73,6 +73,18 @@ final class SynchronousCommitTest {
         }
     }
 
+    @Test
+    void aSuspendedArchiveStaysSuspendedAfterAReset() throws Exception {
+        try (Trio trio = new Trio("restore_command = 'false'")) {
+            trio.server(0).suspendArchiveAccess();
+            trio.sql(0, "ALTER SYSTEM RESET ALL");
+
+            trio.server(0).tidyAfterStart();
+
+            assertThat(trio.server(0).configuredValue("restore_command")).isEmpty();
+        }
+    }
+
     /// Its `primary_conninfo` can be left over from an earlier time in which backend 1 was the primary.
     @Test
     void aDivergedServerThatConnectsByItselfConfirmsNothing() throws Exception {
