@@ -24,7 +24,14 @@ public record HbaAddress(String text) {
 
     /// Whether the text is an IP address, which a mask must follow.
     static boolean isLiteral(String text) {
-        return literal(text).isPresent();
+        return !text.contains("/") && literal(text).isPresent();
+    }
+
+    /// Whether it has a prefix or a mask, and is not a valid network.
+    boolean isMalformed() {
+        return (text.contains("/") || text.contains(" "))
+                && !text.contains("%")
+                && network().isEmpty();
     }
 
     /// Whether only the local host can match.

@@ -29,6 +29,9 @@ public final class HbaFile {
     private static final Set<String> TYPES =
             Set.of("local", "host", "hostssl", "hostnossl", "hostgssenc", "hostnogssenc");
 
+    private static final Set<String> POOL_METHODS =
+            Set.of("trust", "reject", "cert", "password", "md5", "scram-sha-256", "pam", "ldap");
+
     /// A comment, or a word with the comma that directly follows it.
     private static final Pattern WORD =
             Pattern.compile("(?s)#(.*)|((?:\"[^\"]*+\"?|[^ \\t\\r,#\"])++)(,?)");
@@ -55,6 +58,7 @@ public final class HbaFile {
     private final List<HbaRule> rules = new ArrayList<>();
     private Optional<IOException> error = Optional.empty();
     private Optional<Path> unreadable = Optional.empty();
+    private Optional<String> poolError = Optional.empty();
     private long bytesLeft;
 
     /// @param bytesLeft zero to read no files
@@ -117,6 +121,29 @@ public final class HbaFile {
         return rules();
     }
 
+    /// For a pool_hba.conf, the first error because of which Pgpool-II would not load any of its rules.
+    public Optional<String> poolError() {
+        return error.map(IOException::getMessage).or(() -> poolError);
+    }
+
+    private static Optional<String> errorInPool(HbaRule rule) {
+        if (rule.address().isMalformed()) {
+            return Optional.of(
+                    rule.source()
+                            + " has the invalid address "
+                            + HbaRule.shown(rule.address().text()));
+        }
+        if (!POOL_METHODS.contains(rule.method())) {
+            return Optional.of(
+                    rule.source()
+                            + " has the unknown authentication method "
+                            + HbaRule.shown(rule.method()));
+        }
+        return rule.options().stream().allMatch(option -> option.contains("="))
+                ? Optional.empty()
+                : Optional.of(rule.source() + " has an option that is not of the form name=value");
+    }
+
     /// The first file or directory that the rules need and that cannot be read.
     public Optional<Path> unreadable() {
         return unreadable;
@@ -127,7 +154,9 @@ public final class HbaFile {
             String first = line.fields().getFirst().getFirst().text();
             try {
                 if (dialect == Dialect.PGPOOL) {
-                    ruleOf(line).inPool().ifPresent(rules::add);
+                    HbaRule rule = ruleOf(line);
+                    poolError = poolError.or(() -> errorInPool(rule));
+                    rule.inPool().ifPresent(rules::add);
                 } else if (line.fields().size() == 2
                         && first.matches("include(_if_exists|_dir)?")) {
                     include(first, file, line.fields().getLast().getFirst().text(), depth + 1);

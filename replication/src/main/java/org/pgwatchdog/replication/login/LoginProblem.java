@@ -28,7 +28,9 @@ public enum LoginProblem {
     SERVER_ERROR,
     /// The role lacks the privilege `CONNECT`.
     NO_CONNECT_PRIVILEGE,
-    /// The server rejects the role, its password or the database.
+    /// The database does not exist, or allows no connections.
+    NO_DATABASE,
+    /// The server rejects the role or its password.
     REJECTED,
     /// The server has refused the attempt, but accepts an ordinary session of the same role.
     NOT_REPRODUCED,
@@ -81,7 +83,8 @@ public enum LoginProblem {
                     failure.routine().equals("CheckMyDatabase")
                             ? NO_CONNECT_PRIVILEGE
                             : SERVER_ERROR;
-            case "28000", "28P01", "3D000", "55000" -> REJECTED;
+            case "3D000", "55000" -> NO_DATABASE;
+            case "28000", "28P01" -> REJECTED;
             case "", "08001", "08004", "08006" ->
                     failure.kind() == FailureKind.REFUSES ? REJECTED : UNREACHED;
             default -> SERVER_ERROR;

@@ -9,6 +9,8 @@ import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.pgwatchdog.replication.hba.HbaFile.Dialect;
 
 class HbaFileTest {
@@ -24,6 +26,28 @@ class HbaFileTest {
                 .containsExactly(
                         "host shop,stock ann,bob 10.0.0.0/8 md5",
                         "host all all 10.1.0.0 255.255.0.0 reject");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "host all ann 10.0.0.0/8 md6, unknown authentication method md6",
+        "local all ann peer, unknown authentication method peer",
+        "host all ann 10.0.0.0/88 md5, invalid address",
+        "host all ann 10.0.0.1 md5, ends before",
+        "host all ann all md5 trust, name=value",
+        "hots all ann all md5, unknown connection type"
+    })
+    void oneInvalidLineKeepsPgpoolFromLoadingItsRules(String line, String error) {
+        String valid =
+                "host all all 10.0.0.0 255.0.0.0 md5\nhost all all fe80::%eth0/64 pam pamservice=x\n";
+        Path file = Path.of("pool_hba.conf");
+
+        assertThat(HbaFile.parse(HbaFile.Dialect.PGPOOL, file, valid).poolError()).isEmpty();
+        assertThat(
+                        HbaFile.parse(HbaFile.Dialect.PGPOOL, file, valid + line)
+                                .poolError()
+                                .orElseThrow())
+                .contains("line 3", error);
     }
 
     @Test

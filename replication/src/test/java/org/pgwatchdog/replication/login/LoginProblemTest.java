@@ -32,6 +32,11 @@ class LoginProblemTest {
                     .until(() -> attempt(local, port, "postgres").isEmpty());
             expect(local, port, "stranger", LoginProblem.REJECTED, "ВАЖНО");
             expect(local, port, "trusting", LoginProblem.NOT_REPRODUCED, "ВАЖНО");
+            var absent =
+                    new LoginTarget(
+                            "127.0.0.1", port, "absent", "trusting", PoolPassword.NONE, "test");
+            await().atMost(Duration.ofMinutes(1))
+                    .until(() -> LoginProblem.byRepeating(absent) == LoginProblem.NO_DATABASE);
             server.execute("REVOKE CONNECT ON DATABASE postgres FROM PUBLIC");
             expect(local, port, "trusting", LoginProblem.NO_CONNECT_PRIVILEGE, "ВАЖНО");
             server.execute("ALTER ROLE trusting CONNECTION LIMIT 0");

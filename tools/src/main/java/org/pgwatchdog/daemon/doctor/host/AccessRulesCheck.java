@@ -46,11 +46,16 @@ record AccessRulesCheck(NodeSubject subject) {
 
     private static List<CheckFinding> compare(LocalServer server, Path file) {
         try {
+            HbaFile rules = HbaFile.read(Dialect.PGPOOL, file);
+            if (rules.poolError().isPresent()) {
+                return CheckFinding.fail(
+                                rules.poolError().get()
+                                        + ", so Pgpool-II ignores the whole file at a reload, and refuses all clients after a restart",
+                                "correct the line, and reload Pgpool-II")
+                        .alone();
+            }
             return okIfNone(
-                    WiderAccess.find(
-                                    ServerAccess.of(server),
-                                    HbaFile.read(Dialect.PGPOOL, file).rulesOrThrow())
-                            .stream()
+                    WiderAccess.find(ServerAccess.of(server), rules.rules()).stream()
                             .map(client -> warn(client, REMEDY))
                             .toList(),
                     "pool_hba.conf admits no further clients than pg_hba.conf, except where it says so");

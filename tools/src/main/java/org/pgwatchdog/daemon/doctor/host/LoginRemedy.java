@@ -10,7 +10,7 @@ final class LoginRemedy {
 
     private LoginRemedy() {}
 
-    /// @param ofAuthentication the remedy if the server has rejected the user, the password or the database
+    /// @param ofAuthentication the remedy if the server has rejected the user or the password
     static String of(LoginProblem problem, String ofAuthentication) {
         return switch (problem) {
             case TIMEOUT, UNREACHED -> UNREACHED;
@@ -23,6 +23,8 @@ final class LoginRemedy {
             case LOCAL_FILE ->
                     "check the permissions of the file, and that this host's file systems are writable and have free space";
             case NO_CONNECT_PRIVILEGE -> "grant the role CONNECT on that database";
+            case NO_DATABASE ->
+                    "create that database on the primary and allow connections to it, or correct the parameter that names it";
             case REJECTED -> ofAuthentication;
             case NOT_REPRODUCED -> "see the server log, and run this again";
         };
