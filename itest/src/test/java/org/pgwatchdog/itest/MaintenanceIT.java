@@ -102,7 +102,7 @@ class MaintenanceIT extends ProcedureScenario {
         String started = cluster.sql(primary, "SELECT pg_postmaster_start_time()");
         String commands =
                 new ManualPage(PAGE)
-                        .blockAfter("keep a copy of it.")
+                        .blockAfter("install the update:")
                         .replace(
                                 "apt-get install --only-upgrade",
                                 "dpkg-reconfigure -f noninteractive");

@@ -167,6 +167,11 @@ public final class HostChecks {
                 Check.when(
                         settings.replication().managed(),
                         "manage_replication is off",
+                        "updates",
+                        _ -> new UpdatesCheck(settings).look()),
+                Check.when(
+                        settings.replication().managed(),
+                        "manage_replication is off",
                         "failover",
                         _ ->
                                 FailoverCheck.findings(
