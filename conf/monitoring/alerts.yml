@@ -212,6 +212,15 @@ groups:
           summary: "{{ $labels.instance }} cannot write to state_dir, so its votes may not count"
           runbook: Make room on that disk, or look at the rights of state_dir.
 
+      - alert: PgwatchdogConfigurationInvalid
+        expr: pgwatchdog_configuration_invalid == 1
+        for: 5s
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.instance }} runs with its last good configuration, because its files are invalid"
+          runbook: "`pgwatchdog check-config` shows the error. Correct it, and run `pgwatchdog reload`."
+
       - alert: PgwatchdogWitnessAway
         expr: pgwatchdog_witness_ready == 0
         for: 20s

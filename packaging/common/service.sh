@@ -22,9 +22,20 @@ make_state_directory() {
     mkdir /var/lib/pgwatchdog && chown postgres: /var/lib/pgwatchdog && sync_paths /var/lib/pgwatchdog /var/lib
 }
 
+# Adds the lines of PoolRestart.java to the file that the setup of an earlier release has written, unless it was edited.
+update_pool_unit() {
+    earlier=$(printf '%s\n' '# Written by pgwatchdog setup.' '[Service]' Restart=on-failure RestartSec=1)
+    for file in /etc/systemd/system/*pgpool*.service.d/10-pgwatchdog.conf; do
+        [ "$(cat "$file" 2>/dev/null)" = "$earlier" ] || continue
+        printf '%s\n' KillMode=mixed TimeoutStopSec=10 >>"$file"
+        sync_paths "$file"
+    done
+}
+
 # After an upgrade: the running daemon makes way for the new program. The address stays on its host, or moves once. Not
 # if the new program would refuse to start.
 restart_service() {
+    update_pool_unit
     systemctl --system daemon-reload || :
     systemctl --quiet is-active pgwatchdog.service || return 0
     if pgwatchdog check-config >/dev/null; then

@@ -162,6 +162,14 @@ tests:
       - expr: count(ALERTS{alertname="PgwatchdogVotesNotStored", alertstate="firing", instance="a", severity="critical"})
         eval_time: 50s
         exp_samples: [{labels: '{}', value: 1}]
+  - name: a node has started with its last good configuration
+    interval: 5s
+    input_series:
+      - {series: 'pgwatchdog_configuration_invalid{instance="a"}', values: '0x3 1x20'}
+    promql_expr_test:
+      - expr: count(ALERTS{alertname="PgwatchdogConfigurationInvalid", alertstate="firing", instance="a", severity="warning"})
+        eval_time: 50s
+        exp_samples: [{labels: '{}', value: 1}]
   - name: the witness store is away
     interval: 5s
     input_series:

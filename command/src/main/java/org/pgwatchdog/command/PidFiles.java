@@ -6,6 +6,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 
 /// Checks whether the ID in a PID file still denotes the process that wrote it. The kernel reuses IDs, and a container gives the IDs of
 /// its host's processes to its own processes and threads.
@@ -13,7 +16,19 @@ public final class PidFiles {
     /// The precision with which the start of a process can be compared with the time of a file.
     private static final Duration PRECISION = Duration.ofSeconds(1);
 
+    /// The last process of the expected program that each file has named. A process reads only a few such files.
+    private static final Map<Path, ProcessHandle> WRITERS = new ConcurrentHashMap<>();
+
     private PidFiles() {}
+
+    /// For a file that is missing: the process that [#isWriterRunning] has last found, if it is still running. Another program can
+    /// remove the file at any time.
+    public static Optional<Long> survivingWriter(Path file, String program) {
+        return Optional.ofNullable(WRITERS.get(file))
+                .filter(ProcessHandle::isAlive)
+                .map(ProcessHandle::pid)
+                .filter(pid -> isWriterRunning(file, pid, program));
+    }
 
     /// Whether the process is running and can have written the file. A zombie, or a process that `/proc` hides, is not running.
     ///
@@ -29,7 +44,14 @@ public final class PidFiles {
                 return false;
             }
             String nameLine = status.substring(0, status.indexOf('\n'));
-            return nameLine.contains(program) || hasStartedBefore(pid, file);
+            if (!nameLine.contains(program)) {
+                return hasStartedBefore(pid, file);
+            }
+            ProcessHandle known = WRITERS.get(file);
+            if (known == null || known.pid() != pid) {
+                ProcessHandle.of(pid).ifPresent(process -> WRITERS.put(file, process));
+            }
+            return true;
         } catch (IOException _) {
             return false;
         }

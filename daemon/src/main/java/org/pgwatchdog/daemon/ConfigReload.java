@@ -9,6 +9,7 @@ import org.pgwatchdog.bridge.conf.SettingsResult;
 import org.pgwatchdog.bridge.conf.WatchdogSettings;
 import org.pgwatchdog.core.effect.NoticeLevel;
 import org.pgwatchdog.daemon.control.ControlAnswer;
+import org.pgwatchdog.daemon.service.FallbackConfiguration;
 import org.pgwatchdog.daemon.status.NoticeLog;
 import org.pgwatchdog.daemon.wiring.RunOptions;
 import org.pgwatchdog.daemon.wiring.StartupFailure;
@@ -39,6 +40,15 @@ record ConfigReload(
         };
     }
 
+    /// Reports that the node has started with its last good configuration because of this error.
+    synchronized void reportFallback(ConfProblem error) {
+        notices.raise(
+                NoticeLog.CONFIGURATION_INVALID,
+                "this node runs with its last good configuration, because its files are invalid: "
+                        + error
+                        + ". Correct them, and run pgwatchdog reload");
+    }
+
     private ControlAnswer apply(SettingsDiff diff) {
         VipWiring wiring;
         try {
@@ -55,6 +65,9 @@ record ConfigReload(
             return refuse(fatal);
         }
         take.accept(diff.settings(), wiring);
+        FallbackConfiguration.ofService(options.files(), options.nodeId())
+                .ifPresent(FallbackConfiguration::store);
+        notices.resolve(NoticeLog.CONFIGURATION_INVALID, "the configuration files are valid again");
         String applied =
                 diff.applied().isEmpty()
                         ? "no change to apply"

@@ -11,6 +11,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
+import org.pgwatchdog.bridge.conf.ConfProblem;
 import org.pgwatchdog.bridge.conf.Endpoint;
 import org.pgwatchdog.bridge.conf.WatchdogSettings;
 import org.pgwatchdog.command.DiskReserve;
@@ -316,6 +317,7 @@ public final class Daemon {
         } catch (IOException inTheWay) {
             throw StartupFailure.of(String.valueOf(inTheWay.getMessage()));
         }
+        listeners.keepSockets(loops.operators());
         bridge.open();
         // Only after the listeners are open: they prove that no other daemon of this node runs,
         // which could own the virtual IP that is removed here.
@@ -422,6 +424,11 @@ public final class Daemon {
     /// Reads the configuration again and applies what can change at run time.
     public ControlAnswer reload() {
         return reload.run();
+    }
+
+    /// Reports, until the next successful reload, that the node runs with its last good configuration because of this error.
+    void reportInvalidConfiguration(ConfProblem error) {
+        reload.reportFallback(error);
     }
 
     /// Releases the virtual IP when the process ends in any other way (shutdown hook).

@@ -3,6 +3,7 @@ package org.pgwatchdog.daemon;
 import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Stream;
+import org.pgwatchdog.daemon.pool.ClientKeepalive;
 
 /// The program's entry point. `run` and `notify` avoid the command line library, because their start-up time delays a
 /// failover. All other commands are those of the [Tools].
@@ -30,6 +31,8 @@ public final class Main {
                 switch (command) {
                     case "run" -> RunCommand.execute(words.subList(1, words.size()));
                     case "notify" -> NotifyCommand.execute(words.subList(1, words.size()));
+                    case ClientKeepalive.COMMAND ->
+                            ClientKeepalive.execute(words.subList(1, words.size()));
                     default -> Tools.load().execute(words.toArray(String[]::new));
                 };
         System.exit(exitCode);

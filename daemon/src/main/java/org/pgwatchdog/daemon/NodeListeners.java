@@ -6,13 +6,18 @@ import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
 import org.pgwatchdog.bridge.conf.Endpoint;
 import org.pgwatchdog.bridge.conf.WatchdogSettings;
+import org.pgwatchdog.command.time.Task;
 import org.pgwatchdog.daemon.control.ControlServer;
 import org.pgwatchdog.daemon.http.DatabaseCheckPort;
 import org.pgwatchdog.daemon.http.HttpEndpoint;
 import org.pgwatchdog.daemon.http.LeaderPort;
 import org.pgwatchdog.daemon.status.NoticeLog;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// All ports and sockets that a node listens on: for peers and local clients, then for operators and HTTP.
 ///
@@ -27,6 +32,11 @@ record NodeListeners(
         Optional<LeaderPort> leader,
         Optional<Checks> checks)
         implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(NodeListeners.class);
+
+    /// The interval at which the files of the Unix sockets are checked.
+    private static final long SOCKET_CHECK_SECONDS = 5;
+
     /// The port of `database_check_listen`, and the listener that opens it.
     record Checks(DatabaseCheckPort port, RetryingListener listener) {
         static Checks of(DatabaseCheckPort port, Endpoint at, NoticeLog notices) {
@@ -80,6 +90,28 @@ record NodeListeners(
         page.ifPresent(RetryingListener::open);
         leader.ifPresent(LeaderPort::start);
         checks.map(Checks::listener).ifPresent(RetryingListener::open);
+    }
+
+    /// Creates the Unix sockets again whenever their files are removed, until the timer is shut down. Their directory is not created,
+    /// because it belongs to PostgreSQL, Pgpool-II or the service manager.
+    void keepSockets(ScheduledExecutorService timer) {
+        var _ =
+                timer.scheduleWithFixedDelay(
+                        () -> {
+                            boolean _ = Task.tryRun("socket-files", 1, this::restoreSockets);
+                        },
+                        SOCKET_CHECK_SECONDS,
+                        SOCKET_CHECK_SECONDS,
+                        TimeUnit.SECONDS);
+    }
+
+    private void restoreSockets() {
+        try {
+            control.restore();
+            peers.restoreSocket();
+        } catch (IOException e) {
+            LOG.debug("could not create a socket again", e);
+        }
     }
 
     /// @param socket that for local clients; its directory mostly belongs to pgpool's user

@@ -6,15 +6,18 @@ import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import org.pgwatchdog.bridge.conf.ConfProblem;
 import org.pgwatchdog.bridge.conf.SettingsResult;
 import org.pgwatchdog.bridge.conf.StandardFiles;
 import org.pgwatchdog.bridge.conf.WatchdogSettings;
 import org.pgwatchdog.command.OrphanReaper;
 import org.pgwatchdog.command.ProcessPriority;
+import org.pgwatchdog.command.time.Task;
 import org.pgwatchdog.core.model.NodeId;
 import org.pgwatchdog.daemon.hosts.ClusterHosts;
 import org.pgwatchdog.daemon.logging.LogSetup;
+import org.pgwatchdog.daemon.service.FallbackConfiguration;
 import org.pgwatchdog.daemon.service.SystemdNotifier;
 import org.pgwatchdog.daemon.wiring.OpenCluster;
 import org.pgwatchdog.daemon.wiring.RunOptions;
@@ -80,28 +83,57 @@ final class RunCommand {
 
     private static int run(RunOptions options, PrintStream out, PrintStream err)
             throws StartupFailure, InterruptedException {
+        var fallback = FallbackConfiguration.ofService(options.files(), options.nodeId());
         return switch (WatchdogSettings.load(options.files(), options.nodeId())) {
             case SettingsResult.Invalid(List<ConfProblem> problems) -> {
                 problems.forEach(err::println);
-                yield 2;
+                Optional<WatchdogSettings> lastGood =
+                        fallback.flatMap(one -> one.load(err::println));
+                yield lastGood.isEmpty()
+                        ? 2
+                        : runWith(
+                                options,
+                                new SettingsResult.Loaded(lastGood.get(), List.of()),
+                                out,
+                                daemon -> daemon.reportInvalidConfiguration(problems.getFirst()));
             }
-            case SettingsResult.Loaded(WatchdogSettings settings, var warnings) -> {
-                LogSetup.start(
-                        settings.log().format() == WatchdogSettings.LogFormat.JSON,
-                        settings.log().level().name());
-                Logger log = LoggerFactory.getLogger(RunCommand.class);
-                warnings.forEach(one -> log.warn("{}", one));
-                OpenCluster.warning(settings).ifPresent(one -> log.warn("{}", one));
-                try {
-                    yield serve(() -> new Daemon(options, settings), settings, out);
-                } finally {
-                    LogSetup.flush();
-                }
-            }
+            case SettingsResult.Loaded loaded ->
+                    runWith(
+                            options,
+                            loaded,
+                            out,
+                            _ ->
+                                    fallback.ifPresent(one ->
+                                            Task.run("last-good-configuration", one::store)));
         };
     }
 
-    private static int serve(StartupRetry.Node node, WatchdogSettings settings, PrintStream out)
+    /// @param started gets the daemon when its start is complete
+    private static int runWith(
+            RunOptions options,
+            SettingsResult.Loaded loaded,
+            PrintStream out,
+            Consumer<Daemon> started)
+            throws StartupFailure, InterruptedException {
+        WatchdogSettings settings = loaded.settings();
+        LogSetup.start(
+                settings.log().format() == WatchdogSettings.LogFormat.JSON,
+                settings.log().level().name());
+        Logger log = LoggerFactory.getLogger(RunCommand.class);
+        loaded.warnings().forEach(one -> log.warn("{}", one));
+        OpenCluster.warning(settings).ifPresent(one -> log.warn("{}", one));
+        try {
+            return serve(() -> new Daemon(options, settings), settings, out, started);
+        } finally {
+            LogSetup.flush();
+        }
+    }
+
+    private static int serve(
+            StartupRetry.Node node,
+            WatchdogSettings settings,
+            PrintStream out,
+            Consumer<Daemon> started)
             throws StartupFailure, InterruptedException {
         boolean managed = settings.replication().managed();
         if (managed) {
@@ -127,6 +159,7 @@ final class RunCommand {
             if (systemd.isPresent()) {
                 daemon.awaitJoin();
             }
+            started.accept(daemon);
             systemd.ready(daemon::pulse);
             systemd.extendWatchdogTime(settings.timeoutFactor());
             if (managed) {

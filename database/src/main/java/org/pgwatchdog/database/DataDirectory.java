@@ -210,6 +210,21 @@ public record DataDirectory(Path path) {
         return line(SOCKET_LINE).filter(directory -> directory.startsWith("/"));
     }
 
+    /// The socket of the running server, if another program has removed its file.
+    public Optional<Path> missingSocket() throws IOException {
+        String name = ".s.PGSQL." + port().orElse(0);
+        Optional<Path> socket =
+                socketDirectory()
+                        .map(directory -> Path.of(directory, name))
+                        .filter(Files::notExists);
+        return socket.isPresent() && runs() && !isShuttingDown() ? socket : Optional.empty();
+    }
+
+    /// Whether the group may write to the directory, or other users have any access. PostgreSQL then refuses to start.
+    public boolean hasInvalidPermissions() throws IOException {
+        return ((int) Files.getAttribute(path, "unix:mode") & 0b000_010_111) != 0;
+    }
+
     /// A line of the file `postmaster.pid`, counted from 1; empty if the file or the line is missing.
     private Optional<String> line(int number) throws IOException {
         try {

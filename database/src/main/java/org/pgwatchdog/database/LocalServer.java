@@ -380,7 +380,7 @@ public final class LocalServer {
                 ? Optional.empty()
                 : log.lastError(logged)
                         .or(() -> new CollectedLog(data).lastError(begun))
-                        .or(() -> ScratchDirectory.startupErrorOf(data))
+                        .or(this::startupError)
                         .or(() -> Optional.of(PostgresPrograms.complaint(outcome)));
     }
 
@@ -486,6 +486,19 @@ public final class LocalServer {
         data.markStandby();
         stopNote.write(data);
         Shutdown.stop(data, LongStep.STALL_LIMIT);
+    }
+
+    /// Completes a shutdown that somebody else has requested, without waiting for sessions, standbys or the archive.
+    public void completeShutdown() throws IOException {
+        Optional<Postmaster> running = data.postmaster();
+        if (running.isPresent() && data.isShuttingDown()) {
+            new Shutdown(data, running.get(), () -> false).run(LongStep.STALL_LIMIT);
+        }
+    }
+
+    /// Why it would not start again with its present configuration; empty if no check finds a reason.
+    public Optional<String> startupError() {
+        return ScratchDirectory.startupErrorOf(data);
     }
 
     /// The `primary_conninfo` that it has after [#receiveFrom].

@@ -19,6 +19,7 @@ import org.pgwatchdog.replication.hba.OwnHostAlias;
 import org.pgwatchdog.replication.login.LoginProblem;
 import org.pgwatchdog.replication.login.ReplicationLogin;
 import org.pgwatchdog.replication.rules.SynchronousStandbys;
+import org.pgwatchdog.session.SessionException;
 
 /// What a running PostgreSQL of this host lacks for `manage_replication`, for `setup` and `doctor`. Asks it with `psql` as the
 /// owner of its files, so root may do this, too. Blocks.
@@ -40,6 +41,9 @@ public final class Prerequisites {
                     "tcp_keepalives_idle",
                     "config_file",
                     "hba_file");
+
+    private static final Lack HINTS =
+            new Lack(Place.SETTING_AT_START, "wal_log_hints = on", "for pg_rewind");
 
     /// What `pg_rewind` calls on the primary, and the last but one for the history of its timelines.
     private static final List<String> FUNCTIONS =
@@ -245,6 +249,24 @@ public final class Prerequisites {
                 new Lack(Place.SETTING, "tcp_keepalives_count = 3", "see tcp_keepalives_idle"));
     }
 
+    /// What the server will lack only after a base backup has replaced its database, which has data checksums now.
+    ///
+    /// @param cluster how to log in to the source of the base backup; if that fails, it is assumed to have no checksums
+    public Optional<Lack> lackAfterCopy(ReplicationPlan cluster, int source) {
+        if (isOn("wal_log_hints") || !isOn("data_checksums")) {
+            return Optional.empty();
+        }
+        try (Sql primary =
+                PrimaryComparison.session(
+                        cluster, cluster.member(source), ReplicationPlan.DATABASE)) {
+            return primary.ask("SHOW data_checksums").contains(List.of("on"))
+                    ? Optional.empty()
+                    : Optional.of(HINTS);
+        } catch (SessionException | StepFailure _) {
+            return Optional.of(HINTS);
+        }
+    }
+
     private List<Lack> ofSettings() {
         List<Lack> lacks = new ArrayList<>();
         // For each other backend its stream, and two for a copy.
@@ -281,7 +303,7 @@ public final class Prerequisites {
             }
         }
         if (!isOn("wal_log_hints") && !isOn("data_checksums")) {
-            lacks.add(new Lack(Place.SETTING_AT_START, "wal_log_hints = on", "for pg_rewind"));
+            lacks.add(HINTS);
         }
         if (!isOn("full_page_writes")) {
             lacks.add(new Lack(Place.SETTING, "full_page_writes = on", "for pg_rewind"));

@@ -323,7 +323,7 @@ public final class ServerReadiness {
                                         "free some disk space, but do not remove files from pg_wal"));
             }
         }
-        return List.of();
+        return ServerFileFindings.of(backend, server.data());
     }
 
     /// If the primary has the same default, applications already override it.

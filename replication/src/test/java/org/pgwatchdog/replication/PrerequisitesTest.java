@@ -31,6 +31,29 @@ class PrerequisitesTest {
     }
 
     @Test
+    void theChecksumsOfADatabaseThatWillBeReplacedDoNotCount() throws Exception {
+        try (Trio trio = new Trio("wal_log_hints = off")) {
+            setChecksums(trio, 0, "disable");
+            setChecksums(trio, 1, "enable");
+            assertThat(trio.prerequisites(1).lackAfterCopy(trio.plan(), 0))
+                    .map(Prerequisites.Lack::line)
+                    .contains("wal_log_hints = on");
+
+            setChecksums(trio, 0, "enable");
+            trio.until(
+                    "the source's checksums",
+                    () -> trio.prerequisites(1).lackAfterCopy(trio.plan(), 0).isEmpty());
+        }
+    }
+
+    private static void setChecksums(Trio trio, int id, String action) throws Exception {
+        trio.stop(id, "fast");
+        // The program fails if they are in that state already.
+        trio.sh("pg_checksums --no-sync --%s -D d%d || :".formatted(action, id));
+        trio.start(id);
+    }
+
+    @Test
     void aBatchIsRepeatedQueryByQueryOnlyIfItsOutputIsTruncated() throws IOException {
         List<String> asked = new ArrayList<>();
         List<List<String>> output =

@@ -50,6 +50,9 @@ final class ServerReadinessTest {
                     1,
                     "SELECT pg_create_physical_replication_slot('s' || n) FROM generate_series(1, 9) n",
                     "PROMOTE FAILS 1 max_replication_slots");
+            trio.sh("chmod g+w d1");
+            expect(trio, standby, 1, "SELECT", "BOOT WARNS 1 .*chmod g-w");
+            trio.sh("chmod 700 d1");
             trio.sh("sed -i '1i host all +staff 127.0.0.0/8 reject' d1/pg_hba.conf");
             // This rule is for a role named "all", so it does not admit app.
             trio.sh("sed -i '1i host all \"all\" all md5' d1/pg_hba.conf");

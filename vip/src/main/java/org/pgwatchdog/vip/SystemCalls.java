@@ -44,6 +44,11 @@ public final class SystemCalls {
         return new TcpConnections().reset(remote, sockets);
     }
 
+    /// Resets the connections of a local port whose other end has not acknowledged this many retransmissions, and returns their number.
+    public static int resetUnacknowledged(int localPort, int retransmissions) throws IOException {
+        return new TcpConnections().resetUnacknowledged(localPort, retransmissions);
+    }
+
     /// Makes those of these sockets fail that are still connecting to `remote`.
     ///
     /// @return the number of sockets

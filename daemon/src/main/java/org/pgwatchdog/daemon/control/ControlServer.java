@@ -74,7 +74,7 @@ public final class ControlServer implements AutoCloseable {
     /// Binds the socket. A socket file left by a dead daemon is replaced.
     ///
     /// @throws IOException naming the obstacle
-    public void start() throws IOException {
+    public synchronized void start() throws IOException {
         if (Files.exists(socket)) {
             if (somebodyAnswers(socket)) {
                 throw new IOException(
@@ -118,6 +118,17 @@ public final class ControlServer implements AutoCloseable {
         }
     }
 
+    /// Binds the socket of a running server again if another program has removed its file.
+    public synchronized void restore() throws IOException {
+        if (listener != null && Files.notExists(socket)) {
+            listener.close().awaitUninterruptibly();
+            start();
+            LOG.warn(
+                    "the control socket {} was removed by another program, and has been created again",
+                    socket);
+        }
+    }
+
     private void openTo(String name) throws IOException {
         try {
             GroupPrincipal principal =
@@ -141,7 +152,7 @@ public final class ControlServer implements AutoCloseable {
 
     /// Closes the socket and removes its file.
     @Override
-    public void close() {
+    public synchronized void close() {
         if (listener != null) {
             listener.close().awaitUninterruptibly(1, TimeUnit.SECONDS);
             listener = null;

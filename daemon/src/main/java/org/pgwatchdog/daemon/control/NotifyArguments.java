@@ -11,7 +11,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
-import org.pgwatchdog.bridge.conf.DaemonPlace;
 import org.pgwatchdog.bridge.conf.StandardFiles;
 import org.pgwatchdog.bridge.hook.HookNode;
 import org.pgwatchdog.bridge.hook.HookPlaceholders;
@@ -120,15 +119,13 @@ public final class NotifyArguments {
                                         ? 0
                                         : ClusterHosts.nodeId(text("--node-id"), read))
                         : OptionalInt.empty();
-        DaemonPlace place =
-                DaemonPlace.find(read, id)
-                        .orElseThrow(() ->
-                                new IllegalArgumentException(
-                                        "the configuration "
-                                                + read
-                                                + " does not say where the daemon listens; run pgwatchdog"
-                                                + " check-config, or specify --socket PATH"));
-        return ControlSocketPath.of(place.directory(), place.wdPort());
+        return ControlSocketPath.find(read, id)
+                .orElseThrow(() ->
+                        new IllegalArgumentException(
+                                "the configuration "
+                                        + read
+                                        + " does not say where the daemon listens; run pgwatchdog"
+                                        + " check-config, or specify --socket PATH"));
     }
 
     private List<Path> configuration() {

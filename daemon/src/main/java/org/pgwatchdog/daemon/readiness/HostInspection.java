@@ -225,7 +225,7 @@ final class HostInspection {
                     FindingKind.WOULD_NOT_RESTART.onHost(
                             "the configuration files of "
                                     + node
-                                    + " are invalid, so pgwatchdog would not start again",
+                                    + " are invalid, so pgwatchdog may not start again",
                             "run pgwatchdog check-config on its host"));
         }
         PoolReadiness pool = new PoolReadiness(now, PgpoolConf.read(options.files()), options);

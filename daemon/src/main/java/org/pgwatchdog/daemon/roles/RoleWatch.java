@@ -14,6 +14,7 @@ import org.pgwatchdog.core.event.Event;
 import org.pgwatchdog.core.model.ClusterSnapshot;
 import org.pgwatchdog.core.model.NodeId;
 import org.pgwatchdog.core.model.NodeSnapshot;
+import org.pgwatchdog.daemon.pool.PoolSupervisor;
 import org.pgwatchdog.replication.fitness.Assessment;
 import org.pgwatchdog.replication.fitness.FindingKind;
 import org.pgwatchdog.replication.fitness.Role;
@@ -23,7 +24,7 @@ import org.pgwatchdog.replication.rules.HostFinding;
 /// hands over. It does nothing with the protocol of Pgpool-II 3.3 and 3.4. Thread-safe.
 public final class RoleWatch implements AutoCloseable {
     private static final Duration PERIOD = Duration.ofSeconds(1);
-    private static final Duration IDLE_PERIOD = Duration.ofSeconds(15);
+    private static final Duration IDLE_PERIOD = Duration.ofSeconds(10);
 
     /// The core learns of these at once. Reporting them again would lower the priority for a moment after their end.
     private static final Set<FindingKind> KNOWN_TO_CORE =
@@ -31,6 +32,7 @@ public final class RoleWatch implements AutoCloseable {
 
     private final RoleNode node;
     private final LocalChecks checks;
+    private final PoolSupervisor pool;
     private final RoleRequests requests;
     private final RoleTransfer leader;
     private final RoleTransfer primary;
@@ -49,7 +51,9 @@ public final class RoleWatch implements AutoCloseable {
         this.leader = new RoleTransfer(Role.LEADER, node);
         this.primary = new RoleTransfer(Role.PRIMARY, node);
         this.active = node.settings().get().peers().protocol() == WatchdogSettings.Protocol.V4;
+        this.pool = new PoolSupervisor(node.settings(), node.options().files(), node.notices());
         node.readiness().contribute(checks::findings);
+        node.readiness().contribute(pool::findings);
         node.peers().register(RoleRequests.TYPE, (_, question) -> Optional.of(answer(question)));
         if (active) {
             node.addresses().forEach(this::addPlacement);
@@ -98,10 +102,11 @@ public final class RoleWatch implements AutoCloseable {
                                 .filter(one -> !KNOWN_TO_CORE.contains(one.kind()))
                                 .toList(),
                         backend));
-        boolean mayMove =
-                cluster.quorum().permitsEscalation()
-                        && !cluster.paused()
+        boolean automatic =
+                !cluster.paused()
                         && node.replication().filter(one -> one.maintenance().isOn()).isEmpty();
+        pool.update(automatic);
+        boolean mayMove = automatic && cluster.quorum().permitsEscalation();
         placements.values().forEach(one -> one.review(cluster, mayMove));
         leader.observe(cluster, leads, mayMove, findings);
         primary.observe(

@@ -80,6 +80,13 @@ public final class MetricsText {
         metrics.gauge(
                 "state_dir_writable", "1 while this node can write to state_dir.", bit(stateKept));
         metrics.gauge(
+                "configuration_invalid",
+                "1 while this node runs with its last good configuration.",
+                bit(
+                        status.problems().stream()
+                                .anyMatch(one ->
+                                        one.code().equals(NoticeLog.CONFIGURATION_INVALID))));
+        metrics.gauge(
                 "clock_seconds",
                 "This host's system time, in seconds since the Unix epoch.",
                 status.at().toEpochMilli() / 1e3);

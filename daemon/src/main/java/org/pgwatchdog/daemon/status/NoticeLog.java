@@ -2,8 +2,11 @@ package org.pgwatchdog.daemon.status;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
 import org.pgwatchdog.core.effect.Effect;
 import org.pgwatchdog.core.effect.NoticeCode;
 import org.pgwatchdog.core.effect.NoticeLevel;
@@ -39,6 +42,9 @@ public final class NoticeLog {
     /// The code of the notice that another watchdog uses the other value of `watchdog_protocol`.
     public static final String PROTOCOL_MISMATCH = "PROTOCOL_MISMATCH";
 
+    /// The code of the notice that this node runs with its last good configuration.
+    public static final String CONFIGURATION_INVALID = "CONFIGURATION_INVALID";
+
     private static final Set<String> LASTING =
             Set.of(
                     NoticeCode.PEER_REFUSED_US.name(),
@@ -49,6 +55,7 @@ public final class NoticeLog {
     private static final Logger LOG = LoggerFactory.getLogger("watchdog");
 
     private final EventHistory history;
+    private final Map<String, Problem> raised = new ConcurrentHashMap<>();
 
     private final RepeatLimit repeats = new RepeatLimit(REPEAT_BURST, REPEAT_PERIOD);
     private final RepeatLimit lasting = RepeatLimit.ofLasting(LASTING_PERIOD, LASTING_OVER);
@@ -67,10 +74,24 @@ public final class NoticeLog {
 
     /// The lasting problems that are not over, however long ago they were written.
     public List<Problem> problems() {
-        return lasting.lasting().stream()
-                .map(fact -> fact.split("\n", 2))
-                .map(parts -> new Problem(parts[0], parts[1]))
-                .toList();
+        Stream<Problem> repeated =
+                lasting.lasting().stream()
+                        .map(fact -> fact.split("\n", 2))
+                        .map(parts -> new Problem(parts[0], parts[1]));
+        return Stream.concat(raised.values().stream(), repeated).toList();
+    }
+
+    /// Writes an error that remains among the [#problems] until [#resolve] is called.
+    public void raise(String code, String text) {
+        raised.put(code, new Problem(code, HistoryEntry.plain(text)));
+        tell(code, NoticeLevel.ERROR, text);
+    }
+
+    /// Ends the problem with this code, and writes the text if there was one.
+    public void resolve(String code, String text) {
+        if (raised.remove(code) != null) {
+            tell(code, NoticeLevel.INFO, text);
+        }
     }
 
     /// Writes a change of the primary to the log and to the event history.

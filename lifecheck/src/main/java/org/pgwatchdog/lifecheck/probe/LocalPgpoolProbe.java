@@ -17,6 +17,8 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.regex.Pattern;
 import org.pgwatchdog.command.PidFiles;
 import org.pgwatchdog.lifecheck.LifecheckLimits;
@@ -63,6 +65,10 @@ public final class LocalPgpoolProbe {
             // Pgpool-II writes a NUL after the digits (main.c, write_pid_file).
             text = content.split("\0", 2)[0].strip();
         } catch (NoSuchFileException _) {
+            Optional<Long> survivor = PidFiles.survivingWriter(file, "pgpool");
+            if (survivor.isPresent()) {
+                return new ProcessSight.Running(survivor.get());
+            }
             return HostMounts.isHidden(file)
                     ? new ProcessSight.NotWatched()
                     : new ProcessSight.NoPid("there is no pid file " + file);
@@ -126,8 +132,7 @@ public final class LocalPgpoolProbe {
     public boolean hangs() {
         return settings.port() != 0
                 && settings.pcpPort() != 0
-                && isMute(
-                        new InetSocketAddress(settings.host(), settings.port()), greeting::exchange)
+                && ignoresClients()
                 && settings.pcpIsMute()
                         .orElse(() ->
                                 isMute(
@@ -136,6 +141,30 @@ public final class LocalPgpoolProbe {
                                                 settings.pcpPort()),
                                         LocalPgpoolProbe::askForSalt))
                         .getAsBoolean();
+    }
+
+    /// Whether pgpool leaves a new client without an answer.
+    public boolean ignoresClients() {
+        return isMute(new InetSocketAddress(settings.host(), settings.port()), greeting::exchange);
+    }
+
+    /// Whether pgpool refuses a new client with the SQLSTATE `too_many_connections`, which it does before any login.
+    public boolean refusesAsFull() {
+        var full = new AtomicBoolean();
+        boolean _ =
+                isMute(
+                        new InetSocketAddress(settings.host(), settings.port()),
+                        socket -> {
+                            if (greeting.exchange(socket) == 'E') {
+                                InputStream error = socket.getInputStream();
+                                full.set(
+                                        new String(
+                                                        error.readNBytes(error.available()),
+                                                        StandardCharsets.ISO_8859_1)
+                                                .contains("C53300\0"));
+                            }
+                        });
+        return full.get();
     }
 
     private static void askForSalt(Socket socket) throws IOException {

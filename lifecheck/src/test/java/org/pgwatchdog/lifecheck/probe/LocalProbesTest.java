@@ -88,6 +88,22 @@ class LocalProbesTest {
     }
 
     @Test
+    void pgpoolOutlivesItsPidFile() throws Exception {
+        Path program = Files.createSymbolicLink(directory.resolve("pgpool"), Path.of("/bin/sh"));
+        Process process = new ProcessBuilder(program.toString(), "-c", "echo; read line").start();
+        Path file = Files.writeString(directory.resolve("pgpool.pid"), process.pid() + "\0");
+        try {
+            assertThat(process.getInputStream().read()).isEqualTo('\n');
+            assertThat(probe(file, 0).process()).isEqualTo(new ProcessSight.Running(process.pid()));
+            Files.delete(file);
+            assertThat(probe(file, 0).process()).isEqualTo(new ProcessSight.Running(process.pid()));
+        } finally {
+            process.destroyForcibly().waitFor();
+        }
+        assertThat(probe(file, 0).process()).isInstanceOf(ProcessSight.NoPid.class);
+    }
+
+    @Test
     void zombieCountsAsGone() throws Exception {
         // The inner shell ends at once; sleep, which took its parent's place, never waits for it.
         Path file = directory.resolve("zombie.pid");

@@ -141,6 +141,14 @@ public record PoolTraces(Path pidFile, Path statusFile) {
         }
     }
 
+    /// For each process that serves clients or waits for one, whether it has a client now.
+    public List<Boolean> occupancy() {
+        return processes().stream()
+                .filter(PoolProcess::servesClients)
+                .map(PoolProcess::hasClient)
+                .toList();
+    }
+
     /// The main process of the running pgpool.
     Optional<PoolProcess> main() {
         return running().map(process -> new PoolProcess(process.pid()));
@@ -170,6 +178,8 @@ public record PoolTraces(Path pidFile, Path statusFile) {
             return digits == 0
                     ? Optional.empty()
                     : Optional.of(Long.parseLong(new String(text, 0, digits)));
+        } catch (NoSuchFileException _) {
+            return PidFiles.survivingWriter(pidFile, "pgpool");
         } catch (IOException | NumberFormatException _) {
             return Optional.empty();
         }

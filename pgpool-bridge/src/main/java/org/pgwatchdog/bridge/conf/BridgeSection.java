@@ -13,6 +13,8 @@ import org.pgwatchdog.bridge.conf.BridgeSettings.ReplicationCheck;
 
 /// Defines and reads the parameters of the bridge, and checks whether they suffice for its mode.
 record BridgeSection(ConfigValues configValues) {
+    static final String DEAD_CLIENT_TIMEOUT = "bridge_dead_client_timeout";
+
     private static final String PCP_CONF = "pcp.conf";
 
     private static final List<String> COMMANDS =
@@ -61,6 +63,7 @@ record BridgeSection(ConfigValues configValues) {
                             .appliedByReload()
                             .clusterWide(),
                     Parameter.flag(FENCING, false).clusterWide(),
+                    Parameter.limitedTime(DEAD_CLIENT_TIMEOUT, Duration.ZERO, "0s").perHost(),
                     Parameter.shaped(
                                     "bridge_pcp_host",
                                     BridgeSection::isPcpHost,

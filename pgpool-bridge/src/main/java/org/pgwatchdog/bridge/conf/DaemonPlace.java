@@ -22,9 +22,11 @@ public record DaemonPlace(Path directory, int wdPort) {
     /// @return empty if the files do not tell it; [WatchdogSettings#load] reports what is wrong
     public static Optional<DaemonPlace> find(List<Path> files, OptionalInt nodeId) {
         PgpoolConf conf = PgpoolConf.read(files);
-        if (!conf.problems().isEmpty()) {
-            return Optional.empty();
-        }
+        return conf.problems().isEmpty() ? inValidLines(conf, nodeId) : Optional.empty();
+    }
+
+    /// The same from the lines that can be understood. An invalid line may be meant to name another place.
+    public static Optional<DaemonPlace> inValidLines(PgpoolConf conf, OptionalInt nodeId) {
         try {
             Optional<Integer> port =
                     ownPort(conf, nodeId)

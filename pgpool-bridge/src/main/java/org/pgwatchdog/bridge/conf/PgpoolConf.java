@@ -9,8 +9,11 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 
 /// The settings of one or more pgpool.conf files, as text with their positions. Later settings and later files override
 /// earlier ones; `include` reads another file at that position, relative to the including one. Reading never throws:
@@ -22,6 +25,7 @@ public final class PgpoolConf {
     private final List<ConfEntry> entries;
     private final List<ConfProblem> problems;
     private final List<ConfProblem> warnings;
+    private final Set<String> malformedKeys;
     private final boolean incomplete;
 
     private PgpoolConf(Path directory, Reading reading) {
@@ -30,6 +34,7 @@ public final class PgpoolConf {
         this.entries = List.copyOf(reading.entries);
         this.problems = reading.problems.list();
         this.warnings = reading.warnings.list();
+        this.malformedKeys = reading.malformedKeys;
         this.incomplete = reading.incomplete;
         this.winners = new LinkedHashMap<>();
         for (ConfEntry entry : entries) {
@@ -50,6 +55,14 @@ public final class PgpoolConf {
         }
         Path first = files.getFirst().toAbsolutePath().normalize();
         Path directory = Optional.ofNullable(first.getParent()).orElse(first);
+        return new PgpoolConf(directory, reading);
+    }
+
+    /// The same files with other settings.
+    public PgpoolConf withEntries(List<ConfEntry> others) {
+        Reading reading = new Reading();
+        reading.files.addAll(files);
+        reading.entries.addAll(others);
         return new PgpoolConf(directory, reading);
     }
 
@@ -99,6 +112,11 @@ public final class PgpoolConf {
         return problems;
     }
 
+    /// The first word of each line with a syntax error, in lower case.
+    Set<String> malformedKeys() {
+        return malformedKeys;
+    }
+
     /// Whether a file could not be read, so that settings are missing.
     boolean isIncomplete() {
         return incomplete;
@@ -116,6 +134,7 @@ public final class PgpoolConf {
         private final ConfProblems warnings = new ConfProblems();
         private final List<Path> files = new ArrayList<>();
         private boolean incomplete;
+        private final Set<String> malformedKeys = new TreeSet<>();
         private boolean tooManyFiles;
         private boolean full;
 
@@ -205,6 +224,11 @@ public final class PgpoolConf {
                     }
                 } catch (ConfLine.SyntaxError error) {
                     (error.isIgnored() ? warnings : problems).add(error.at(where));
+                    if (malformedKeys.size() < ConfLimits.ENTRIES_MAX) {
+                        malformedKeys.add(
+                                line.replaceFirst("(?s)\\W*+(\\w*+).*", "$1")
+                                        .toLowerCase(Locale.ROOT));
+                    }
                 }
             }
         }

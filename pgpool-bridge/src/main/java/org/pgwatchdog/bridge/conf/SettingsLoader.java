@@ -11,9 +11,12 @@ import org.pgwatchdog.core.model.NodeId;
 /// Builds [WatchdogSettings] from files: reads them, checks each value, then checks the values together.
 final class SettingsLoader {
     static SettingsResult load(List<Path> files, OptionalInt nodeId) {
+        return load(PgpoolConf.read(files), nodeId);
+    }
+
+    static SettingsResult load(PgpoolConf conf, OptionalInt nodeId) {
         ConfProblems problems = new ConfProblems();
         ConfProblems warnings = new ConfProblems();
-        PgpoolConf conf = PgpoolConf.read(files);
         if (conf.isIncomplete() || (conf.entries().isEmpty() && !conf.problems().isEmpty())) {
             // Whatever else is missing follows from that.
             return new SettingsResult.Invalid(conf.problems());

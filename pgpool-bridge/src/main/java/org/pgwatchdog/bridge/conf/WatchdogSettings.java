@@ -1,5 +1,6 @@
 package org.pgwatchdog.bridge.conf;
 
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -121,6 +122,25 @@ public record WatchdogSettings(
     /// `database_check_listen`; empty if it is not set, or `manage_replication` is off.
     public Optional<Endpoint> databaseCheckListen() {
         return DatabaseCheckSetting.of(values());
+    }
+
+    /// Copies the configuration to `copy` for [#loadLastGood], provided that it is valid.
+    public static void storeLastGood(Path copy, List<Path> files, OptionalInt nodeId)
+            throws IOException {
+        new LastGoodConfiguration(copy, PgpoolConf.read(files), nodeId).store();
+    }
+
+    /// Returns the settings that [#storeLastGood] has stored, in the place of files that have become invalid.
+    ///
+    /// @throws IOException with the reason why they must not be used
+    public static WatchdogSettings loadLastGood(Path copy, List<Path> files, OptionalInt nodeId)
+            throws IOException {
+        return new LastGoodConfiguration(copy, PgpoolConf.read(files), nodeId).load();
+    }
+
+    /// `bridge_dead_client_timeout`; zero if the settings of the operating system apply.
+    public Duration deadClientTimeout() {
+        return values().time(BridgeSection.DEAD_CLIENT_TIMEOUT);
     }
 
     /// `bridge_primary_only`; false if another setting keeps it from having an effect.

@@ -10,6 +10,7 @@ import io.netty.channel.socket.nio.NioServerDomainSocketChannel;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.io.IOException;
 import java.nio.channels.ServerSocketChannel;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
@@ -78,6 +79,21 @@ public final class IpcServer implements AutoCloseable {
         if (listener.isPresent() || group.isShuttingDown()) {
             throw new IllegalStateException("the IPC server was started before");
         }
+        listen();
+        // Netty wakes an NIO thread without any timer every second.
+        var _ = group.schedule(() -> {}, 365, TimeUnit.DAYS);
+    }
+
+    /// Binds the socket of a running server again if another program has removed its file.
+    public synchronized void restore() throws IOException {
+        if (listener.isPresent() && Files.notExists(file.path())) {
+            file.stopListening();
+            listener.get().close().awaitUninterruptibly();
+            listen();
+        }
+    }
+
+    private void listen() throws IOException {
         file.makeRoom();
         ServerSocketChannel bound;
         try {
@@ -98,8 +114,6 @@ public final class IpcServer implements AutoCloseable {
             close();
             throw new IOException("cannot listen on " + file.path(), accepting.cause());
         }
-        // Netty wakes an NIO thread without any timer every second.
-        var _ = group.schedule(() -> {}, 365, TimeUnit.DAYS);
         LOG.info("listening for local clients socket={}", file.path());
     }
 

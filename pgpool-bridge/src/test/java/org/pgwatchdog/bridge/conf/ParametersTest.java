@@ -140,6 +140,7 @@ class ParametersTest {
                     aws_route53_resolver    | 10.0.0.2 | [::1]:5353 | resolver | 10.0.0.2:0
                     aws_availability_zone   | us-east-1a | use1-az1 | a | us-east-1
                     aws_eip_private_ip      | 10.0.0.1 | '' | ::1 | 10.0.0.256
+                    bridge_dead_client_timeout | 0 | 1h    | -1   | 2h
                     bridge_poll_interval    | 0.1  | 10s   | 99ms | 10001ms
                     bridge_command_timeout  | 100ms | 1d   | 0    | 25h
                     bridge_follow_primary_timeout | 1 | 1d | 99ms | x

@@ -58,6 +58,22 @@ class IpcServerTest {
     }
 
     @Test
+    void removedSocketIsCreatedAgainUntilTheServerIsClosed() throws IOException {
+        start(WatchdogKey.NONE);
+        Files.delete(socket);
+
+        servers.getFirst().restore();
+
+        try (RawClient client = new RawClient(socket)) {
+            assertThat(client.send('v', "{\"VarName\":\"WDState\"}").readToEnd())
+                    .contains("ValueData");
+        }
+        servers.getFirst().close();
+        servers.getFirst().restore();
+        assertThat(socket).doesNotExist();
+    }
+
+    @Test
     void statusChangeIsClosedWithoutAReply() throws IOException {
         start(WatchdogKey.NONE);
         try (RawClient client = new RawClient(socket)) {

@@ -29,6 +29,8 @@ import org.pgwatchdog.replication.rules.Trouble.Code;
 public enum FindingKind {
     /// Pgpool-II does not run.
     POOL_STOPPED(UNFIT, FIT, FIT, LEAD, FAILS, Code.CANNOT_LEAD),
+    /// Pgpool-II runs and has idle processes, but accepts no client until it is restarted.
+    POOL_BROKEN(UNFIT, FIT, FIT, LEAD, FAILS, Code.CANNOT_LEAD),
     /// The node must not lead, for example because it cannot reach the trusted servers.
     STANDS_ASIDE(UNFIT, FIT, FIT, LEAD, FAILS, Code.CANNOT_LEAD),
     /// The node could not assign the virtual IP.
@@ -103,6 +105,8 @@ public enum FindingKind {
     STANDBY_AHEAD(FIT, FIT, FIT, REPLICATE, FAILS, Code.AHEAD_OF_PRIMARY),
     /// A configuration error would keep PostgreSQL or pgwatchdog from starting again.
     WOULD_NOT_RESTART(FIT, LESS_SUITABLE, FIT, BOOT, WARNS, Code.CONFIGURATION_ERROR),
+    /// The server's Unix socket has been removed, so a new session of its node lacks the privileges of a superuser.
+    SOCKET_MISSING(FIT, LESS_SUITABLE, FIT, PROMOTE, WARNS, Code.CONFIGURATION_ERROR),
     /// A parameter of pgwatchdog differs from the cluster's, so that the node would not assign the virtual IP as clients expect.
     VIP_PARAMETER_DIFFERS(UNFIT, FIT, FIT, LEAD, FAILS, Code.CANNOT_LEAD),
     /// The same for the primary address.

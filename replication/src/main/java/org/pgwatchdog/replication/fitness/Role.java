@@ -19,7 +19,7 @@ public enum Role {
 
     private boolean isStoppedBy(FindingKind kind) {
         return switch (kind) {
-            case POOL_STOPPED, VIP_BLOCKED, PRIMARY_REFUSES_POOL -> this == LEADER;
+            case POOL_STOPPED, POOL_BROKEN, VIP_BLOCKED, PRIMARY_REFUSES_POOL -> this == LEADER;
             case PRIMARY_ADDRESS_BLOCKED, PRIMARY_ADDRESS_FAILED -> this == PRIMARY;
             default -> false;
         };

@@ -16,6 +16,7 @@ import org.pgwatchdog.bridge.conf.WatchdogSettings;
 import org.pgwatchdog.command.Account;
 import org.pgwatchdog.daemon.hosts.ClusterHosts;
 import org.pgwatchdog.daemon.service.ConfigurationTrust;
+import org.pgwatchdog.daemon.service.FallbackConfiguration;
 import org.pgwatchdog.daemon.service.ServiceUser;
 import picocli.CommandLine.Option;
 
@@ -132,8 +133,16 @@ final class ConfigFiles {
     WatchdogSettings settings() throws BadConfiguration {
         return switch (read()) {
             case SettingsResult.Loaded(WatchdogSettings settings, var _) -> settings;
-            case SettingsResult.Invalid(var problems) -> throw unusable(problems);
+            case SettingsResult.Invalid(var problems) ->
+                    lastGood().orElseThrow(() -> unusable(problems));
         };
+    }
+
+    /// The commands must still work while the service runs with these settings. Root does not trust a file of the service's user.
+    private Optional<WatchdogSettings> lastGood() throws BadConfiguration {
+        return areNamed() || ServiceUser.isRoot()
+                ? Optional.empty()
+                : new FallbackConfiguration(files(), nodeId()).load(_ -> {});
     }
 
     /// The problems, and what to do if they come from the files that were named.

@@ -5,7 +5,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
-import org.pgwatchdog.bridge.conf.DaemonPlace;
 import org.pgwatchdog.bridge.conf.WatchdogSettings;
 import org.pgwatchdog.daemon.client.LocalDaemon;
 import org.pgwatchdog.daemon.control.ControlAnswer;
@@ -43,9 +42,9 @@ final class DaemonAddress {
             throw new BadConfiguration(
                     "pgwatchdog: -f FILE or --socket PATH is missing; see --help");
         }
-        Optional<DaemonPlace> place = DaemonPlace.find(config.files(), config.nodeId());
-        if (place.isPresent()) {
-            return ControlSocketPath.of(place.get().directory(), place.get().wdPort());
+        Optional<Path> found = ControlSocketPath.find(config.files(), config.nodeId());
+        if (found.isPresent()) {
+            return found.get();
         }
         return LocalDaemon.of(config.settings()).socket();
     }

@@ -1,6 +1,7 @@
 package org.pgwatchdog.daemon.cli;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -145,6 +146,14 @@ final class DoctorCommand implements Callable<Integer> {
 
     /// The finding for a daemon that is not running. Empty if its service is not enabled, as before the first start.
     static Optional<CheckFinding> stoppedService(Path root) {
+        // systemd has this link while the unit is active.
+        if (Files.isSymbolicLink(root.resolve("run/systemd/units/invocation:pgwatchdog.service"))) {
+            return Optional.of(
+                    CheckFinding.fail(
+                                    "systemd has started the service pgwatchdog, but it does not answer on its control socket",
+                                    "see systemctl status pgwatchdog; a running daemon creates the socket again within seconds if its directory exists")
+                            .of("service"));
+        }
         return new BootUnits(root).remedy("pgwatchdog.service").isPresent()
                 ? Optional.empty()
                 : Optional.of(

@@ -50,13 +50,18 @@ public final class TcpConnections {
     /// Where `struct inet_diag_msg` has the number that names the socket in `/proc/PID/fd`.
     private static final int INODE_AT = 68;
 
+    /// Where it has the kind of the running timer, followed by the number of times that this timer has expired.
+    private static final int TIMER_AT = 2;
+
+    private static final int RETRANSMISSION_TIMER = 1;
+
     private static final int BYTECODE = 1;
     private static final int LOCAL_IS = 7;
     private static final int REMOTE_IS = 8;
 
-    /// One connection: its family, `struct inet_diag_sockid`, and its inode.
+    /// One connection: its family, `struct inet_diag_sockid`, its inode, and how often its oldest data has been sent again.
     @SuppressWarnings("ArrayRecordComponent") // Never compared.
-    private record Connection(int family, byte[] identity, long inode) {
+    private record Connection(int family, byte[] identity, long inode, int retransmissions) {
         InetSocketAddress local() {
             return socketAddress(LOCAL_ADDRESS_AT, LOCAL_PORT_AT);
         }
@@ -134,6 +139,22 @@ public final class TcpConnections {
         return end(remote, inodes, CONNECTING);
     }
 
+    /// Resets the connections of a local port whose other end has not acknowledged this many retransmissions in a row. One that
+    /// merely does not read is probed with another timer, and stays.
+    ///
+    /// @return the number of connections
+    public int resetUnacknowledged(int localPort, int retransmissions) throws IOException {
+        try (NetlinkSocket socket = NetlinkSocket.openForSockets()) {
+            List<Connection> open = new ArrayList<>();
+            for (int family : List.of(Libc.AF_INET, Libc.AF_INET6)) {
+                list(socket, family, OPEN_STATES, Optional.empty(), open);
+            }
+            open.removeIf(one ->
+                    one.retransmissions() < retransmissions || one.local().getPort() != localPort);
+            return end(socket, open);
+        }
+    }
+
     private int end(InetSocketAddress remote, Set<Long> inodes, int states) throws IOException {
         int family = remote.getAddress() instanceof Inet4Address ? Libc.AF_INET : Libc.AF_INET6;
         try (NetlinkSocket socket = NetlinkSocket.openForSockets()) {
@@ -182,7 +203,12 @@ public final class TcpConnections {
                 byte[] identity = new byte[IDENTITY_BYTES];
                 message.reader().get(IDENTITY_AT, identity);
                 long inode = Integer.toUnsignedLong(message.reader().getInt(INODE_AT));
-                connections.add(new Connection(message.body()[0], identity, inode));
+                byte[] fields = message.body();
+                int retransmissions =
+                        fields[TIMER_AT] == RETRANSMISSION_TIMER
+                                ? Byte.toUnsignedInt(fields[TIMER_AT + 1])
+                                : 0;
+                connections.add(new Connection(fields[0], identity, inode, retransmissions));
             }
         }
     }

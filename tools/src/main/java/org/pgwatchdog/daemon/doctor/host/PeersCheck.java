@@ -65,6 +65,9 @@ final class PeersCheck {
     }
 
     private static String remedyFor(String code) {
+        if (code.equals(NoticeLog.CONFIGURATION_INVALID)) {
+            return "pgwatchdog reload";
+        }
         return switch (code) {
             case NoticeLog.PROTOCOL_MISMATCH -> "use the same watchdog_protocol on all nodes";
             case NoticeLog.DUPLICATE_NODE -> "let only one host run as that node";

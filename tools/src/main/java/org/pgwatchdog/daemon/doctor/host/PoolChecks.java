@@ -26,6 +26,7 @@ import org.pgwatchdog.daemon.control.HookEvent;
 import org.pgwatchdog.daemon.doctor.check.CheckFinding;
 import org.pgwatchdog.daemon.doctor.check.CheckLimits;
 import org.pgwatchdog.daemon.doctor.check.Fact;
+import org.pgwatchdog.daemon.pool.PoolDefects;
 import org.pgwatchdog.daemon.reach.TcpProbe;
 import org.pgwatchdog.daemon.readiness.ServiceFindings;
 import org.pgwatchdog.daemon.wiring.LifecheckWiring;
@@ -85,6 +86,10 @@ final class PoolChecks {
                     .alone();
         }
         if (isFull()) {
+            Optional<String> defect = new PoolDefects(settings, subject.files()).find();
+            if (defect.isPresent()) {
+                return fail(where + " " + defect.get(), "restart Pgpool-II").alone();
+            }
             return warn(
                             where + " cannot accept more clients: all of its processes are in use",
                             REMEDY_IF_FULL)
