@@ -110,10 +110,11 @@ final class ClientDefaults {
                 .filter(name -> !writesCertificate && !ServerCertificate.names(certificate(), name))
                 .findFirst()
                 .map(name ->
-                        certificate()
+                        "the TLS certificate "
+                                + certificate()
                                 + " does not name "
                                 + name
-                                + ", and is kept because clients may trust it. If clients of Pgpool-II verify that name, delete the file and run setup --edit-pgpool");
+                                + ", and is kept because clients may trust it. Clients of Pgpool-II that use this name with sslmode=verify-full cannot connect; for them, delete the file and run setup --edit-pgpool");
     }
 
     /// The files that the lines refer to.

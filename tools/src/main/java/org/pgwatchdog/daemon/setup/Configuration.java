@@ -164,7 +164,7 @@ record Configuration(
 
     /// The number of this node in a converted file.
     OptionalInt convertedNode() {
-        if (converted.isEmpty()) {
+        if (converted.isEmpty() || original.find(NodeKey.HOST.old(1)).isEmpty()) {
             return OptionalInt.empty();
         }
         String port = original.value(NodeKey.WD_PORT.own()).orElse("9000");

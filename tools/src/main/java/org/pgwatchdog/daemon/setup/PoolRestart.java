@@ -2,7 +2,11 @@ package org.pgwatchdog.daemon.setup;
 
 import java.nio.file.Path;
 
-/// Has systemd restart a Pgpool-II that was killed or has crashed. The packaged units leave it stopped.
+/// Has systemd restart a Pgpool-II that was killed or has crashed. The packaged units leave it stopped. The file also allows the daemon
+/// to request a restart.
+///
+/// Only the main process gets the signal to stop. A child that gets it from both systemd and its parent can deadlock in `exit()`.
+/// `packaging/common/service.sh` adds these lines to the file of an earlier release.
 ///
 /// @param unit the unit of Pgpool-II, without `.service`
 record PoolRestart(Path root, String unit) {
@@ -12,6 +16,8 @@ record PoolRestart(Path root, String unit) {
             [Service]
             Restart=on-failure
             RestartSec=1
+            KillMode=mixed
+            TimeoutStopSec=10
             """;
 
     /// The name sorts before `override.conf`, so that `systemctl edit` takes precedence.

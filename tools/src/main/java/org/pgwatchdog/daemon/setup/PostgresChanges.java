@@ -259,6 +259,11 @@ final class PostgresChanges {
             noteKeptRole(backend, isStandby || server.data().isMarkedStandby());
         }
         List<Prerequisites.Lack> lacks = lacks(needs, copied);
+        for (ReplicationPlan.Member source : plan.members()) {
+            if (copied && !isToBeCopied(source.backend())) {
+                needs.lackAfterCopy(login, source.backend()).ifPresent(lacks::add);
+            }
+        }
         report.addAll(clients.addTo(lacks, needs, backend, server));
         CopiedConfiguration adopted =
                 copied && request.copiesConfiguration()

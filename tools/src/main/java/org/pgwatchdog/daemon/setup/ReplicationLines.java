@@ -17,6 +17,7 @@ final class ReplicationLines {
     private static final String PRIMARY_ONLY = "bridge_primary_only";
     private static final String FOLLOWS_PRIMARY = "leader_follows_primary";
     private static final String SLOTS_ON_STANDBYS = "replication_slots_on_standbys";
+    private static final String DEAD_CLIENT_TIMEOUT = "bridge_dead_client_timeout";
     private static final String SLOT_LIMIT = "replication_slot_limit";
 
     private final Configuration conf;
@@ -136,6 +137,12 @@ final class ReplicationLines {
                     FailoverLimitSettings.AUTO_SWITCHOVER,
                     "on",
                     "the primary leaves a host that cannot serve clients");
+        }
+        if (conf.value(DEAD_CLIENT_TIMEOUT).isEmpty()) {
+            own.add(
+                    DEAD_CLIENT_TIMEOUT,
+                    "60",
+                    "the sessions of a failed client host do not occupy Pgpool-II for hours");
         }
         clients.choose(found.getFirst());
 

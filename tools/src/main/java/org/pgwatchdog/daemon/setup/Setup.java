@@ -75,12 +75,16 @@ public final class Setup {
         this.host = host;
         this.directory = request.root().resolve("etc/pgwatchdog");
         this.pool = PoolFile.runningWith(poolFile, request, host);
-        this.conf =
+        Configuration written =
                 Configuration.read(
                         poolFile,
                         directory.resolve("pgwatchdog.conf"),
                         pool.flatMap(Pool::program).or(() -> PoolProgram.installed(request.root())),
                         inherited);
+        this.conf =
+                request.replication().primary().isPresent() && OldSample.isIn(written)
+                        ? OldSample.forNewCluster(written)
+                        : written;
         this.key = new SetupKey(conf, request);
         this.roles = new RoleLines(conf, request, key);
         this.aws = new AwsChanges(conf, request, host);
@@ -567,6 +571,9 @@ public final class Setup {
     private void poolFiles(
             WatchdogSettings settings, Optional<PcpLogin> login, Map<String, String> more)
             throws SetupRefusal, IOException {
+        if (request.replication().primary().isPresent() && OldSample.isIn(conf)) {
+            more.putAll(OldSample.STREAMING);
+        }
         PoolChanges changes = new PoolChanges(conf, settings, host.program(), more);
         WatchdogSettings.Vip vip = settings.vip();
         boolean usesAws = request.method().usesAws(conf);

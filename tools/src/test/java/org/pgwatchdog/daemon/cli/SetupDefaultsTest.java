@@ -346,6 +346,45 @@ class SetupDefaultsTest {
     }
 
     @Test
+    void theDefaultsInTheSampleOfPgpool41AreNotTheOperatorsChoices() throws IOException {
+        Files.writeString(
+                pool,
+                """
+                backend_hostname0 = 'localhost'
+                backend_port0 = 5432
+                replication_mode = off
+                master_slave_mode = off
+                reserved_connections = 0
+                num_init_children = 20
+                ssl = off
+                enable_pool_hba = off
+                sr_check_user = 'nobody'
+                use_watchdog = off
+                wd_hostname = ''
+                wd_port = 9000
+                heartbeat_destination0 = 'host0_ip1'
+                heartbeat_destination_port0 = 9694
+                """);
+        String second = "--nodes=192.0.2.8,127.0.0.1,192.0.2.9";
+
+        setup(0, second, PRIMARY);
+
+        assertThat(pool)
+                .content()
+                .contains(
+                        "master_slave_mode = on",
+                        "reserved_connections = 1",
+                        "ssl = on",
+                        "enable_pool_hba = on",
+                        "num_init_children = 20")
+                .doesNotContain("backend_clustering_mode", "nobody");
+        assertThat(own).content().contains("manage_replication = on");
+        assertThat(setup(0, second, PRIMARY))
+                .contains("this node: 1 of 3")
+                .doesNotContain("written:");
+    }
+
+    @Test
     void existingClusterKeepsItsBehavior() throws IOException {
         Files.writeString(
                 pool,
