@@ -73,11 +73,3 @@ start_clone() {
     echo 'local all all peer' >/var/tmp/backup/pg_hba.conf
     systemd-run --collect --unit=clone --uid=postgres postgres -D /var/tmp/backup
 }
-
-# If Pgpool-II is stopped while it replaces its children, one of them can remain until systemd kills it, by default after 90 s.
-shorten_pool_stop() {
-    mkdir -p /etc/systemd/system/pgpool2.service.d
-    printf '[Service]\nTimeoutStopSec=10\n' >/etc/systemd/system/pgpool2.service.d/test.conf
-    sync -f /etc
-    systemctl daemon-reload
-}

@@ -52,7 +52,7 @@ final class CatalogCluster implements AutoCloseable {
     /// Creates the cluster and the application's database.
     void install() {
         installed.createAsInTheReadme();
-        sh(Hosts.ALL, "shorten_pool_stop");
+
         awaitHealth();
         sql("CREATE USER app PASSWORD 'secret'");
         sql("CREATE DATABASE app OWNER app");

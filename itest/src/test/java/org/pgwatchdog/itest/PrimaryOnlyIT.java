@@ -78,9 +78,7 @@ class PrimaryOnlyIT {
     @Order(2)
     void stoppedPoolStartsWithTheNewPrimaryAndAKilledOneIsRestarted() throws SQLException {
         int spare = (cluster.network().holders().iterator().next() + 1) % 3;
-        cluster.sh(
-                spare,
-                ". /checkout/itest/src/test/resources/operator/changes.sh; shorten_pool_stop");
+
         cluster.sh(spare, "systemctl stop pgpool2");
 
         cluster.type(0, "pgwatchdog database switchover --to 1");
