@@ -2,12 +2,17 @@ package org.pgwatchdog.daemon.peer;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.Optional;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.pgwatchdog.bridge.conf.PeerTlsMode;
 import org.pgwatchdog.core.event.Event;
+import org.pgwatchdog.core.message.PeerExtension;
+import org.pgwatchdog.core.message.PeerMessage;
+import org.pgwatchdog.core.model.NodeId;
+import org.pgwatchdog.daemon.Samples;
 
 /// When a refused connection counts as the exit of a peer. Node 1 does not listen, as if a firewall rejected its port.
 @Tag("slow")
@@ -19,8 +24,8 @@ class ProofOfExitTest extends MeshFixture {
         Side zero = side(0, key);
         Side one = closedAfterTest(new Side(1, key, PeerTlsMode.OPTIONAL, ports));
         introduce(one, zero);
-        zero.mesh.send(ONE, 2, BEACON);
-        one.next(Event.MessageReceived.class);
+        identifyAsPgwatchdog(zero, one);
+        identifyAsPgwatchdog(one, zero);
 
         if (exits) {
             one.mesh.close();
@@ -48,6 +53,13 @@ class ProofOfExitTest extends MeshFixture {
 
         zero.next(Event.LinkClosed.class);
         assertThat(countsAsExit(zero)).isEqualTo(!reset);
+    }
+
+    private static void identifyAsPgwatchdog(Side from, Side to) {
+        var extension = Optional.of(new PeerExtension(PeerExtension.LEVEL, 0));
+        var message = new PeerMessage.NodeInformation(Samples.info(from.id, from.port, extension));
+        from.mesh.send(NodeId.of(to.id), 2, message);
+        to.next(Event.MessageReceived.class);
     }
 
     private static boolean countsAsExit(Side zero) {
