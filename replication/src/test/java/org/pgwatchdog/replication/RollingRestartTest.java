@@ -1,10 +1,12 @@
 package org.pgwatchdog.replication;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
@@ -23,6 +25,17 @@ class RollingRestartTest {
         progress.clear();
         return new RollingRestart(List.of(0, 1, 2), trio.node(1)::carryOut, progress::add)
                 .run(false, dryRun);
+    }
+
+    private static Reply restartWithAMistakeAfterTheChecks(Trio trio) {
+        String mistake = "shared_preload_libraries = 'not_installed'";
+        Consumer<String> edit =
+                step -> {
+                    if (step.startsWith("restarting")) {
+                        assertDoesNotThrow(() -> configure(trio, "012", mistake));
+                    }
+                };
+        return new RollingRestart(List.of(0, 1, 2), trio.node(1)::carryOut, edit).run(false, false);
     }
 
     private static void configure(Trio trio, String servers, String line) throws Exception {
@@ -58,6 +71,9 @@ class RollingRestartTest {
 
             configure(trio, "012", "shared_preload_libraries = 'not_installed'");
             assertThat(restart(trio, false).failure().toString())
+                    .contains("nothing was restarted", "not_installed");
+            configure(trio, "012", "shared_preload_libraries = ''");
+            assertThat(restartWithAMistakeAfterTheChecks(trio).failure().toString())
                     .contains("stopped at backend 1", "not_installed");
             trio.sql(0, "INSERT INTO written VALUES (1)");
 
