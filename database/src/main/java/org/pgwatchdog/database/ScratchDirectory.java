@@ -130,6 +130,7 @@ final class ScratchDirectory implements TrialConfiguration {
                 || !value("io_method").orElse("").equals("io_uring")) {
             return error;
         }
+        Disk.ownLike(Files.createDirectories(directory.resolve("pg_notify")), data.path());
         Optional<String> refusal = errorIn(run(ALLOCATE, SMALL_MEMORY));
         return refusal.isPresent() ? refusal : checks.ofRingDescriptors();
     }

@@ -79,7 +79,7 @@ class MajorUpgradeIT extends ProcedureScenario {
         typeOnAll(LOGICAL, "On every host, set these parameters:");
         cluster.sh(
                 0,
-                "prlimit --nofile=150: --pid $(head -n 1 /var/lib/postgresql/18/main/postmaster.pid)");
+                "runuser -u postgres -- prlimit --nofile=150: --pid $(head -n 1 /var/lib/postgresql/18/main/postmaster.pid)");
         assertThat(cluster.type(0, "! pgwatchdog database set io_method io_uring"))
                 .contains("would not start", "io_uring");
         cluster.sh(0, "pgwatchdog database restart");
