@@ -10,6 +10,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.pgwatchdog.bridge.conf.WatchdogSettings;
+import org.pgwatchdog.command.time.Task;
 import org.pgwatchdog.replication.Cluster;
 import org.pgwatchdog.replication.Order;
 import org.pgwatchdog.replication.Replication;
@@ -27,6 +28,7 @@ public final class StandaloneReplication implements Cluster, AutoCloseable {
     private final Set<Integer> detached = ConcurrentHashMap.newKeySet();
     private final Set<Integer> kept = new HashSet<>();
     private volatile int primary = -1;
+    private boolean warmedUp;
 
     /// @param lines gets what a daemon would log
     public StandaloneReplication(
@@ -55,7 +57,11 @@ public final class StandaloneReplication implements Cluster, AutoCloseable {
             return Reply.failed(
                     -1, "this command needs the running pgwatchdog, with manage_replication = on");
         }
-        if (order.kind() == Order.Kind.REJOIN || order.kind().isRebuild()) {
+        boolean follows = order.kind() == Order.Kind.REJOIN || order.kind().isRebuild();
+        if (!warmedUp && (follows || order.kind() == Order.Kind.REPLACE_PRIMARY)) {
+            warmUpWithout(order.backend());
+        }
+        if (follows) {
             List<Report> primaries =
                     backends.stream()
                             .map(id -> replication.carryOut(Order.of(Order.Kind.LOOK, id)).report())
@@ -80,6 +86,18 @@ public final class StandaloneReplication implements Cluster, AutoCloseable {
             return reply;
         }
         return replication.carryOut(order);
+    }
+
+    /// The first login of a process also loads the driver and TLS. On a busy host this can exceed the login timeout, so no decision
+    /// may rest on its result.
+    private void warmUpWithout(int backend) {
+        warmedUp = true;
+        backends.stream()
+                .filter(id -> id != backend)
+                .map(id -> Order.of(Order.Kind.LOOK, id))
+                .map(look -> Task.start("first-login", () -> replication.carryOut(look)))
+                .toList()
+                .forEach(Task::join);
     }
 
     @Override
