@@ -60,7 +60,7 @@ final class HouseRulesTest {
             RestartMark 1: a file in /run
             RestartNote 2: valid only until the next boot
             RestoredWal 1: temporary files
-            ScratchDirectory 3: temporary files
+            ScratchDirectory 4: temporary files
             ServerLog 1: a log
             ServerShell 3: temporary files
             SpoolDirectory 3: messages between running processes
