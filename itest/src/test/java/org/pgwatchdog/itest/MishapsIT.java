@@ -17,7 +17,6 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestMethodOrder;
@@ -171,17 +170,27 @@ class MishapsIT {
     }
 
     @Test
-    @Tag("night")
     @Order(5)
-    void aPoolWithoutSemaphoresThatMayNotBeRestartedLosesTheVirtualIp() {
-        awaitOutput(
-                "ip address | grep -q ' "
-                        + cluster.network().vip()
-                        + "/' && echo held || pgwatchdog switchover --to 2 || :",
-                "held\n");
+    void aPoolThatHangsWithoutSemaphoresAndMayNotBeRestartedLosesTheVirtualIp() {
+        cluster.await(
+                "a switchover",
+                () ->
+                        cluster.network().holders().stream()
+                                .filter(host -> host != HOST)
+                                .findFirst()
+                                .map(leader ->
+                                        cluster.sh(
+                                                leader, "pgwatchdog switchover --to 2 2>&1 || :")));
+        Await.untilTrue("the virtual IP", STEP, () -> cluster.network().holders().contains(HOST));
         String unit = "/etc/systemd/system/pgpool2.service.d/10-pgwatchdog.conf";
 
         cluster.sh(HOST, "mv " + unit + " /tmp/unit; ipcrm --all=sem");
+        // This release of Pgpool-II continues without its locks, so the hang has to be arranged.
+        awaitLogin();
+        assertThat(cluster.network().holders()).containsExactly(HOST);
+        cluster.sh(
+                HOST,
+                "pgrep -af '^pgpool: ' | grep -Ev 'PCP|worker|health' | cut -d' ' -f1 | xargs kill -STOP");
 
         Await.untilTrue(
                 "another holder",

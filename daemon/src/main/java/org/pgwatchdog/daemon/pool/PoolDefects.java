@@ -47,7 +47,7 @@ public final class PoolDefects {
                 && probe.ignoresClients()
                 && isMostlyIdle(traces.occupancy(), reserved)) {
             return Optional.of(
-                    "accepts no clients, because its semaphores have been removed, for example by RemoveIPC in logind.conf");
+                    "accepts no clients, and its semaphores have been removed, for example by RemoveIPC in logind.conf");
         }
         return Optional.empty();
     }
