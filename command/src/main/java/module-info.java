@@ -14,6 +14,8 @@ module org.pgwatchdog.command {
             org.pgwatchdog.bridge,
             org.pgwatchdog.database,
             org.pgwatchdog.replication;
+    exports org.pgwatchdog.command.scheduling to
+            org.pgwatchdog.replication;
     exports org.pgwatchdog.command.shell to
             org.pgwatchdog.database,
             org.pgwatchdog.replication,

@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.pgwatchdog.command.scheduling.Scheduler;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -51,8 +52,7 @@ public final class PeriodicWatch implements AutoCloseable {
     public synchronized void startAfter(Duration delay) {
         if (running == null && !closed) {
             Runnable last = atEnd;
-            Thread thread =
-                    Thread.ofPlatform().daemon().name(name).unstarted(() -> run(delay, last));
+            Thread thread = Scheduler.current().newThread(name, () -> run(delay, last));
             running = thread;
             thread.start();
         }
@@ -121,7 +121,7 @@ public final class PeriodicWatch implements AutoCloseable {
     private void rest(Duration length) {
         var time = new TimeLimit(length);
         while (isWanted() && !woken && !time.spent()) {
-            LockSupport.parkNanos(time.remaining().toNanos());
+            Scheduler.current().park(time.remaining().toNanos());
         }
     }
 }

@@ -2,19 +2,18 @@ package org.pgwatchdog.command.time;
 
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.pgwatchdog.command.scheduling.Scheduler;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -36,12 +35,9 @@ public final class Task<T> {
 
     private static final Logger LOG = LoggerFactory.getLogger(Task.class);
 
-    /// The number of running tasks for which no caller waits, by name. Names without such tasks have no entry.
-    private static final Map<String, Integer> UNATTENDED = new ConcurrentHashMap<>();
-
     private final String name;
     private final CompletableFuture<T> result = new CompletableFuture<>();
-    private final CountDownLatch ended = new CountDownLatch(1);
+
     private volatile boolean refused;
 
     // Guarded by this.
@@ -57,7 +53,7 @@ public final class Task<T> {
     /// Starts work whose result the caller will wait for. An interrupt does not end a call on a `java.net.Socket`, which
     /// therefore needs a timeout.
     public static <T> Task<T> start(String name, Supplier<T> work) {
-        return startBy(Workers.OF_THIS_PROCESS::execute, name, work);
+        return startBy(Task::execute, name, work);
     }
 
     /// The same as [#start].
@@ -74,7 +70,7 @@ public final class Task<T> {
     private static <T> Task<T> startBy(
             BiConsumer<String, Runnable> threads, String name, Supplier<T> work) {
         var task = new Task<T>(name);
-        if (UNATTENDED.getOrDefault(name, 0) < LATE_MAX) {
+        if (Scheduler.current().unattendedTasks().getOrDefault(name, 0) < LATE_MAX) {
             threads.accept(name, () -> task.perform(work));
         } else {
             task.refuse();
@@ -86,7 +82,7 @@ public final class Task<T> {
     /// tasks do not accumulate if they hang; otherwise see [#tryRun].
     public static Task<Boolean> run(String name, Runnable work) {
         var task = new Task<Boolean>(name);
-        Workers.OF_THIS_PROCESS.execute(name, () -> task.perform(() -> logged(name, work)));
+        execute(name, () -> task.perform(() -> logged(name, work)));
         return task;
     }
 
@@ -98,7 +94,7 @@ public final class Task<T> {
             count(name, -1);
             return false;
         }
-        Workers.OF_THIS_PROCESS.execute(
+        execute(
                 name,
                 () -> {
                     try {
@@ -132,7 +128,7 @@ public final class Task<T> {
                     }
                 };
         for (int i = 0; i < Math.min(atOnce, things.size()); i++) {
-            Workers.OF_THIS_PROCESS.execute(name, inTurn);
+            execute(name, inTurn);
         }
         awaitEnd(tasks);
         return tasks.stream().map(Task::join).toList();
@@ -174,7 +170,12 @@ public final class Task<T> {
     /// @return true if it still runs after the whole limit
     public boolean outlasts(Duration limit) {
         try {
-            return !ended.await(limit.toNanos(), TimeUnit.NANOSECONDS);
+            T _ = Scheduler.current().get(result, limit);
+            return false;
+        } catch (TimeoutException _) {
+            return true;
+        } catch (ExecutionException | CancellationException _) {
+            return false;
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
             return false;
@@ -200,10 +201,13 @@ public final class Task<T> {
         return result.copy();
     }
 
+    private static void execute(String name, Runnable work) {
+        Scheduler.current().execute(name, work, Workers.OF_THIS_PROCESS::execute);
+    }
+
     private void refuse() {
         refused = true;
         result.completeExceptionally(new RejectedExecutionException(refusal()));
-        ended.countDown();
     }
 
     private String refusal() {
@@ -222,8 +226,6 @@ public final class Task<T> {
             result.complete(value);
         } catch (RuntimeException | Error fault) {
             result.completeExceptionally(fault);
-        } finally {
-            ended.countDown();
         }
     }
 
@@ -259,7 +261,10 @@ public final class Task<T> {
 
     /// @return the new number
     private static int count(String name, int change) {
-        Integer now = UNATTENDED.merge(name, change, (a, b) -> a + b == 0 ? null : a + b);
+        Integer now =
+                Scheduler.current()
+                        .unattendedTasks()
+                        .merge(name, change, (a, b) -> a + b == 0 ? null : a + b);
         return now == null ? 0 : now;
     }
 
@@ -276,9 +281,11 @@ public final class Task<T> {
     private static <T> void awaitEnd(List<Task<T>> tasks) {
         boolean interrupted = false;
         for (Task<T> task : tasks) {
-            while (task.ended.getCount() > 0) {
+            while (!task.result.isDone()) {
                 try {
-                    task.ended.await();
+                    T _ = task.result.get();
+                } catch (ExecutionException | CancellationException _) {
+                    // The caller that asks for the result gets the failure.
                 } catch (InterruptedException _) {
                     interrupted = true;
                     tasks.forEach(Task::interrupt);

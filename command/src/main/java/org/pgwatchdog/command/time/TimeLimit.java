@@ -1,13 +1,14 @@
 package org.pgwatchdog.command.time;
 
 import java.time.Duration;
+import org.pgwatchdog.command.scheduling.Scheduler;
 
 /// The time that is left of a limit. It runs from the construction of this object. Thread-safe.
 public class TimeLimit {
     private static final Duration TIMEOUT_MIN = Duration.ofMillis(1);
 
     private final Duration limit;
-    private final long start = System.nanoTime();
+    private final long start = Scheduler.now();
 
     public TimeLimit(Duration limit) {
         this.limit = limit;
@@ -20,7 +21,7 @@ public class TimeLimit {
 
     /// The time left, never negative.
     public final Duration remaining() {
-        Duration left = limit.minusNanos(System.nanoTime() - start);
+        Duration left = limit.minusNanos(Scheduler.now() - start);
         return left.isNegative() ? Duration.ZERO : left;
     }
 

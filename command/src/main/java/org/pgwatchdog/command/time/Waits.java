@@ -4,10 +4,10 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
+import org.pgwatchdog.command.scheduling.Scheduler;
 
 /// Waits with a time limit. An interrupt ends each wait, and stays set.
 public final class Waits {
@@ -25,7 +25,7 @@ public final class Waits {
     /// @return false if this thread is interrupted
     public static boolean sleep(Duration length) {
         try {
-            Thread.sleep(length);
+            Scheduler.current().sleep(length);
             return true;
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
@@ -60,7 +60,7 @@ public final class Waits {
     public static <T> Optional<T> answer(Future<T> question, Duration limit)
             throws ExecutionException {
         try {
-            return Optional.of(question.get(limit.toNanos(), TimeUnit.NANOSECONDS));
+            return Optional.of(Scheduler.current().get(question, limit));
         } catch (TimeoutException _) {
             return Optional.empty();
         } catch (InterruptedException _) {
