@@ -10,6 +10,8 @@ module org.pgwatchdog.database {
             org.pgwatchdog.replication;
     exports org.pgwatchdog.database.configuration to
             org.pgwatchdog.replication;
+    exports org.pgwatchdog.database.control to
+            org.pgwatchdog.replication;
     exports org.pgwatchdog.database.rebuild to
             org.pgwatchdog.replication;
     exports org.pgwatchdog.database.timeline to

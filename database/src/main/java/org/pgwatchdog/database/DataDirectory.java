@@ -19,13 +19,15 @@ import java.util.function.BooleanSupplier;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.pgwatchdog.command.files.DurableFiles;
+import org.pgwatchdog.database.control.ServerFiles;
 
 /// The data directory of a PostgreSQL server: what its files say about the server, and the file that makes it a standby.
 ///
 /// Every method reads anew, and may wait for the disk. Thread-safe.
 ///
 /// @param path where PostgreSQL has it (`data_directory`), a symbolic link or not
-public record DataDirectory(Path path) {
+@SuppressWarnings("exports")
+public record DataDirectory(Path path) implements ServerFiles {
     /// Older servers have their settings for a standby in `recovery.conf`.
     static final int VERSION_MIN = 12;
 
@@ -62,6 +64,7 @@ public record DataDirectory(Path path) {
     /// The main version of PostgreSQL that the files belong to, such as 15; 9 for all of 9.x.
     ///
     /// @throws IOException saying why this is no data directory that can be read
+    @Override
     public int version() throws IOException {
         Path file = path.resolve("PG_VERSION");
         try {
@@ -75,6 +78,7 @@ public record DataDirectory(Path path) {
     }
 
     /// What the server does now.
+    @Override
     public Role role() throws IOException {
         Optional<Postmaster> postmaster = postmaster();
         return postmaster.isEmpty() ? Role.STOPPED : role(postmaster.get());

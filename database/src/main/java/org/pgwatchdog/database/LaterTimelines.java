@@ -13,6 +13,16 @@ import org.pgwatchdog.database.timeline.TimelineFiles;
 /// Implements [TimelineFiles] for one server.
 record LaterTimelines(LocalServer server) implements TimelineFiles {
     @Override
+    public int newest() {
+        return Timeline.newest(server.data().path());
+    }
+
+    @Override
+    public boolean hasHistory(long timeline) {
+        return Files.exists(server.data().path().resolve(TimelineHistory.file(timeline)));
+    }
+
+    @Override
     public SortedMap<Long, List<WalPosition>> continuing(WalPosition position) throws IOException {
         SortedMap<Long, List<WalPosition>> found = new TreeMap<>();
         for (long timeline : new WalFiles(server.data()).timelinesWithHistory()) {

@@ -16,6 +16,8 @@ import org.jspecify.annotations.Nullable;
 import org.pgwatchdog.command.CommandOutcome;
 import org.pgwatchdog.command.files.DurableFiles;
 import org.pgwatchdog.command.progress.LongStep;
+import org.pgwatchdog.database.control.ServerControl;
+import org.pgwatchdog.database.control.ServerRewind;
 import org.pgwatchdog.database.rebuild.RebuildMethod;
 import org.pgwatchdog.database.rebuild.RebuildOptions;
 import org.pgwatchdog.database.rebuild.ServerRebuild;
@@ -24,7 +26,8 @@ import org.pgwatchdog.database.timeline.WalContents;
 
 /// One PostgreSQL server of this host, and all that can be done to it without SQL: start, stop, point at a primary, rewind,
 /// copy. Each step blocks, with a limit, and throws an [IOException] that says what went wrong. One step at a time.
-public final class LocalServer {
+@SuppressWarnings("exports")
+public final class LocalServer implements ServerControl {
     /// Until it accepts connections. It goes on starting after that.
     private static final Duration START_MAX = Duration.ofSeconds(30);
 
@@ -74,7 +77,6 @@ public final class LocalServer {
     }
 
     /// Only for pgwatchdog's own modules.
-    @SuppressWarnings("exports")
     public LocalServer(
             int backend, Path dataDirectory, Path stateDirectory, RebuildOptions options) {
         this.name = "backend-" + backend;
@@ -91,6 +93,7 @@ public final class LocalServer {
         this.rebuilder = new Rebuilder(this, options);
     }
 
+    @Override
     public DataDirectory data() {
         return data;
     }
@@ -105,11 +108,13 @@ public final class LocalServer {
     }
 
     /// Whether a program of a rewind has been started, possibly by an earlier process, and its result has not been used yet.
+    @Override
     public boolean hasPendingRewind() {
         return program.pending().filter(it -> it.purpose().isPartOfRewind()).isPresent();
     }
 
     /// The same for a base backup or a restore.
+    @Override
     public boolean hasPendingCopy() {
         return program.pending().filter(it -> !it.purpose().isPartOfRewind()).isPresent();
     }
@@ -117,6 +122,7 @@ public final class LocalServer {
     /// Makes this process responsible for the pending rewind or copy.
     ///
     /// @return false if there is none, or if another process is responsible
+    @Override
     public boolean adoptProgram() throws IOException {
         return program.adopt();
     }
@@ -130,6 +136,7 @@ public final class LocalServer {
     ///
     /// @return empty if the disk is slow just now
     /// @throws IOException if the files cannot be read, or if the disk has not answered for a long time
+    @Override
     public Optional<Condition> condition() throws IOException {
         Reading now = reading();
         Optional<Condition> condition = Timeouts.answer(now.task(), DISK_SLOW);
@@ -141,6 +148,7 @@ public final class LocalServer {
     }
 
     /// Whether reading its files blocks for a long time, as opposed to failing.
+    @Override
     public boolean diskHangs() {
         try {
             return Timeouts.answer(reading().task(), DISK_MAX).isEmpty();
@@ -158,6 +166,7 @@ public final class LocalServer {
     }
 
     /// Whether a process of it runs; false if that cannot be found out.
+    @Override
     public boolean runs() {
         try {
             return data.runs();
@@ -167,11 +176,13 @@ public final class LocalServer {
     }
 
     /// Whether a rewind has begun and not ended.
+    @Override
     public boolean isHalfRewound() {
         return Files.exists(unfinished);
     }
 
     /// Whether [#copy] has begun to exchange the files and has not ended. PostgreSQL cannot start until it is called again.
+    @Override
     public boolean isHalfReplaced() {
         try {
             return journal.isPending(SwapJournal.Purpose.BASE_BACKUP);
@@ -186,16 +197,19 @@ public final class LocalServer {
     }
 
     /// Whether it was pgwatchdog that shut the server down last, in order to start it again.
+    @Override
     public boolean awaitsRestart() {
         return stopNote.exists() || (!restarting && marker.hasRestart(name));
     }
 
     /// Whether it is a former primary that has been kept from the archive and from streaming replication since.
+    @Override
     public boolean isIsolated() throws IOException {
         return overrides.isolates();
     }
 
     /// How far its WAL goes, by its files. Blocks while the search makes progress.
+    @Override
     public StoredWal storedWal() throws IOException {
         WalFiles files = new WalFiles(data);
         return Timeouts.files(
@@ -206,12 +220,13 @@ public final class LocalServer {
     }
 
     /// What its WAL records show. Only for pgwatchdog's own modules.
-    @SuppressWarnings("exports")
+    @Override
     public WalContents walContents() {
         return new WalInspection(new WalFiles(data), name + "-wal");
     }
 
     /// The values that `max_connections` and similar parameters must at least have for it to replay its WAL.
+    @Override
     public Map<String, Long> requiredLimits() throws IOException {
         return ControlData.of(data).limits();
     }
@@ -260,6 +275,7 @@ public final class LocalServer {
     /// Starts it as a standby, unless it runs. A former primary is isolated until [#receiveFrom] names a source.
     ///
     /// @param mayResume whether it is the primary still, so that `primary_fencing` may make it one again
+    @Override
     public void start(boolean mayResume) throws IOException {
         start(mayResume, List.of());
     }
@@ -305,12 +321,14 @@ public final class LocalServer {
     }
 
     /// Restarts a standby without its `restore_command`, until [#restoreArchiveAccess].
+    @Override
     public void restartWithoutArchive() throws IOException {
         stop();
         start(false, List.of(StartOverrides.NO_ARCHIVE));
     }
 
     /// Whether its startup process has been waiting for longer than this for a `restore_command` that delivers no data.
+    @Override
     public boolean waitsForArchive(Duration limit) throws IOException {
         Path target = data.path().resolve("pg_wal", "RECOVERYXLOG");
         Instant written = Instant.ofEpochMilli(target.toFile().lastModified());
@@ -321,6 +339,7 @@ public final class LocalServer {
     }
 
     /// Whether its replay waits for a query, by the title of its startup process.
+    @Override
     public boolean waitsForQuery() throws IOException {
         return data.backgroundProcess("startup").filter(StartupProcess::waitsForQuery).isPresent();
     }
@@ -385,6 +404,7 @@ public final class LocalServer {
     }
 
     /// Removes what only the start needed, whoever has started the server. It must be running.
+    @Override
     public void tidyAfterStart() throws IOException {
         if (!(awaitsRestart() || overrides.exist()) || !data.runs() || data.isShuttingDown()) {
             return;
@@ -399,6 +419,7 @@ public final class LocalServer {
 
     /// Gives it its `restore_command` back, and ends the isolation of a former primary. Call this for a former primary
     /// only if it streams from the primary, or if it is or is about to be the primary itself.
+    @Override
     public void restoreArchiveAccess() throws IOException {
         if (overrides.exist()) {
             overrides.removeAll();
@@ -407,12 +428,14 @@ public final class LocalServer {
     }
 
     /// Takes its `restore_command` away until [#restoreArchiveAccess]. Before PostgreSQL 14, that would need a restart.
+    @Override
     public void suspendArchiveAccess() throws IOException {
         overrides.add(List.of(StartOverrides.NO_ARCHIVE));
         data.reload();
     }
 
     /// The text of [#notePromotion]; empty if there is none.
+    @Override
     public String promotionNote() throws IOException {
         Path file = stateFile(".promotion");
         return Timeouts.files(
@@ -420,6 +443,7 @@ public final class LocalServer {
     }
 
     /// Stores a text about its last promotion in the state directory. An empty text removes it.
+    @Override
     public void notePromotion(String text) throws IOException {
         Path file = stateFile(".promotion");
         boolean _ =
@@ -438,22 +462,25 @@ public final class LocalServer {
     ///
     /// @param own its current timeline
     /// @param highest the highest number that any server is known to have used
+    @Override
     public void reserveTimelines(long own, long highest) throws IOException {
         new TimelineReservation(data).reserve(own, highest);
     }
 
     /// The files of the timelines that it has not reached. Only for pgwatchdog's own modules.
-    @SuppressWarnings("exports")
+    @Override
     public TimelineFiles timelineFiles() {
         return new LaterTimelines(this);
     }
 
     /// Whether `pg_ctl` would promote it now. It refuses while a former primary is in crash recovery.
+    @Override
     public boolean acceptsPromotion() throws IOException {
         return data.control().isInArchiveRecovery();
     }
 
     /// Promotes a standby that does not accept connections, and waits a while for the result.
+    @Override
     public void promote(Duration limit) throws IOException {
         CommandOutcome _ = PostgresPrograms.of(data).promote(limit);
     }
@@ -464,6 +491,7 @@ public final class LocalServer {
     }
 
     /// Kills all its processes. One that hangs in a write never returns to its client.
+    @Override
     public void terminate() throws IOException {
         Processes processes = new Processes();
         data.postmaster()
@@ -474,11 +502,13 @@ public final class LocalServer {
     }
 
     /// Terminates its WAL receiver, if it has one, and waits briefly for that process to exit.
+    @Override
     public void terminateWalReceiver() throws IOException {
         data.postmaster().ifPresent(WalReceivers::terminate);
     }
 
     /// Shuts it down in order, and has it start as a standby next time.
+    @Override
     public void stop() throws IOException {
         if (data.isEmpty()) {
             return;
@@ -488,7 +518,7 @@ public final class LocalServer {
         Shutdown.stop(data, LongStep.STALL_LIMIT);
     }
 
-    /// Completes a shutdown that somebody else has requested, without waiting for sessions, standbys or the archive.
+    /// Completes a shutdown that pgwatchdog has not requested, without waiting for sessions, standbys or the archive.
     public void completeShutdown() throws IOException {
         Optional<Postmaster> running = data.postmaster();
         if (running.isPresent() && data.isShuttingDown()) {
@@ -502,6 +532,7 @@ public final class LocalServer {
     }
 
     /// The `primary_conninfo` that it has after [#receiveFrom].
+    @Override
     public String conninfo(Upstream upstream) {
         return HostFiles.conninfo(data, upstream);
     }
@@ -510,6 +541,7 @@ public final class LocalServer {
     /// ends the isolation of a former primary, so the caller must have compared the two.
     ///
     /// @return whether that is new to it
+    @Override
     public boolean receiveFrom(Upstream upstream) throws IOException {
         if (!upstream.conninfo().isEmpty()) {
             endHoldBack();
@@ -527,27 +559,32 @@ public final class LocalServer {
     }
 
     /// Records that the server follows another one, so that `primary_fencing` does not resume it as the last primary.
+    @Override
     public void endHoldBack() throws IOException {
         data.endHoldBack();
     }
 
     /// Writes `synchronous_standby_names` into `postgresql.auto.conf`, and reloads.
+    @Override
     public void manageSynchronousStandbys(String setting) throws IOException {
         new ManagedSetting(data).set(setting);
         data.reload();
     }
 
     /// Whether that setting is managed, but `postgresql.auto.conf` no longer has this value, as after `ALTER SYSTEM RESET ALL`.
+    @Override
     public boolean lacksSynchronousStandbys(String setting) throws IOException {
         return new ManagedSetting(data).differsFrom(setting);
     }
 
     /// Whether [#manageSynchronousStandbys] has written a setting that is still there.
+    @Override
     public boolean hasManagedSynchronousStandbys() {
         return new ManagedSetting(data).exists();
     }
 
     /// Removes that setting, and reloads.
+    @Override
     public void releaseSynchronousStandbys() throws IOException {
         new ManagedSetting(data).remove();
         data.reload();
@@ -573,6 +610,7 @@ public final class LocalServer {
     /// Logs in at a server as its own receiver would. Does nothing if its installation has no `psql`.
     ///
     /// @param version of that server
+    @Override
     public void tryLogin(Upstream upstream, int version) throws IOException {
         PostgresPrograms programs = PostgresPrograms.of(data, version);
         if (programs.has("psql")) {
@@ -665,8 +703,14 @@ public final class LocalServer {
         }
     }
 
+    /// Begins a rewind in two steps. Only for pgwatchdog's own modules.
+    @Override
+    public ServerRewind rewinder() {
+        return new Rewinder(this);
+    }
+
     /// All methods of replacing the database. Only for pgwatchdog's own modules.
-    @SuppressWarnings("exports")
+    @Override
     public ServerRebuild rebuild() {
         return rebuilder;
     }

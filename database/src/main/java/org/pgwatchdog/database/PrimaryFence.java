@@ -11,6 +11,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import org.pgwatchdog.command.files.DurableFiles;
+import org.pgwatchdog.database.control.Fence;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -22,7 +23,8 @@ import org.slf4j.LoggerFactory;
 /// For example, a network partition separates the primary A from B and C, and the majority promotes B. Clients that can
 /// still reach A wait, because A is suspended. Without fencing, A could acknowledge commits that are lost when it is
 /// rewound.
-public final class PrimaryFence implements AutoCloseable {
+@SuppressWarnings("exports")
+public final class PrimaryFence implements AutoCloseable, Fence {
     /// How long a primary may run without a permit after fencing has started for the first time.
     private static final Duration GRACE = Duration.ofMinutes(1);
 
@@ -141,6 +143,7 @@ public final class PrimaryFence implements AutoCloseable {
     ///
     /// @param backends the backend numbers of the permitted servers
     /// @param untilNanos the expiry time, on the clock of [System#nanoTime]
+    @Override
     public void permit(Collection<Integer> backends, long untilNanos) {
         allow(backends);
         permit.renew(untilNanos);
@@ -148,6 +151,7 @@ public final class PrimaryFence implements AutoCloseable {
 
     /// Permits only these servers to accept writes as primaries, without a time limit, until the next permit replaces
     /// this one.
+    @Override
     public void permitAlways(Collection<Integer> backends) {
         allow(backends);
         permit.set(Permit.ALWAYS);
@@ -155,6 +159,7 @@ public final class PrimaryFence implements AutoCloseable {
 
     /// Returns for how long a running primary has had no permit, including the time before this process started and the time for
     /// which the host was frozen. The result is zero for any other server. Does not block.
+    @Override
     public Duration timeWithoutPermit(int backend) {
         FencedServer server = server(backend).orElse(null);
         if (server == null || server.primary().isEmpty()) {
@@ -182,6 +187,7 @@ public final class PrimaryFence implements AutoCloseable {
     /// @param orderly true for a switchover: the primary shuts down cleanly, so that its standbys receive all WAL, and
     ///     it is restarted as a standby. If false, its processes are killed immediately, in whatever state they are,
     ///     and it stays stopped
+    @Override
     public Outcome end(int backend, boolean orderly) {
         Optional<FencedServer> server = server(backend);
         if (server.isEmpty()) {
@@ -197,6 +203,7 @@ public final class PrimaryFence implements AutoCloseable {
     /// For example, the host of the primary A freezes, B is promoted, and C is a standby on this host. When the host of
     /// A continues, A can run for a moment before it is suspended. If C were still connected, it could confirm a commit
     /// in that moment, and A would acknowledge a commit that B does not have.
+    @Override
     public void disconnectStandbys() {
         for (FencedServer server : servers) {
             if (server.standby().filter(WalReceivers::end).isPresent()) {
@@ -211,6 +218,7 @@ public final class PrimaryFence implements AutoCloseable {
     /// stopped is started first. Blocks for up to two minutes.
     ///
     /// @return the reason why the server has not become the primary; empty if it accepts writes
+    @Override
     public Optional<String> resumeAsPrimary(int backend) {
         Optional<FencedServer> server = server(backend);
         if (server.isEmpty()) {
@@ -237,6 +245,7 @@ public final class PrimaryFence implements AutoCloseable {
 
     /// Whether the state on disk shows that this server was a primary and must not simply start as one again. May block
     /// on disk I/O.
+    @Override
     public boolean isFormerPrimary(int backend) {
         try {
             Optional<FencedServer> server = server(backend);

@@ -9,13 +9,15 @@ import java.util.Optional;
 import org.pgwatchdog.command.CommandOutcome;
 import org.pgwatchdog.command.progress.LongStep;
 import org.pgwatchdog.database.DetachedProgram.Purpose;
+import org.pgwatchdog.database.control.ServerRewind;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Rewinds a server that is not running, in two steps. The first step leaves the database intact, so that the caller can
 /// report the saved WAL and check the primary once more. Both steps block. If this process ends during either, the next one must
 /// call [#resume].
-public final class Rewinder {
+@SuppressWarnings("exports")
+public final class Rewinder implements ServerRewind {
     private static final Logger LOG = LoggerFactory.getLogger(Rewinder.class);
 
     /// The keys of the notes of a [DetachedProgram]. A dry run has no notes.
@@ -47,6 +49,7 @@ public final class Rewinder {
     /// @param ancestors the history of that timeline
     /// @return empty if there is nothing that `pg_rewind` would rewind
     /// @throws RewindRefusal if the cause is known; after any other exception, another attempt may succeed
+    @Override
     public Optional<DivergedWal> prepare(
             Upstream source, long timeline, List<WalPosition> ancestors) throws IOException {
         files.checkFiles();
@@ -74,6 +77,7 @@ public final class Rewinder {
     ///
     /// @param kept the result of [#prepare]
     /// @param upstream where the server receives its WAL afterwards
+    @Override
     public void execute(DivergedWal kept, Upstream source, Upstream upstream) throws IOException {
         launch(
                 source,
@@ -90,6 +94,7 @@ public final class Rewinder {
     ///
     /// @param password for streaming from the primary
     /// @return false if that step was only a part of [#prepare]
+    @Override
     public boolean resume(String password) throws IOException {
         DetachedProgram.Pending pending =
                 program.pending().orElseThrow(() -> new IOException("no rewind is pending"));

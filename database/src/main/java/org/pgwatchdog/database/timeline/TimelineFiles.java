@@ -8,6 +8,12 @@ import org.pgwatchdog.database.WalPosition;
 
 /// The files of the timelines that a standby knows but has not reached. The methods block.
 public interface TimelineFiles {
+    /// Returns the highest timeline of which the server has a file.
+    int newest();
+
+    /// Whether it has the history file of this timeline.
+    boolean hasHistory(long timeline);
+
     /// Returns the later timelines whose histories pass through this position, with those histories.
     SortedMap<Long, List<WalPosition>> continuing(WalPosition position) throws IOException;
 
