@@ -50,8 +50,8 @@ public final class Witness {
     /// Until when the virtual IP may be on this host because of a promise of the store.
     private MonotonicTime reliesUntil = MonotonicTime.ZERO;
 
-    /// The last term in which this leader and the other node had the same backend status; 0 if there is none.
-    private long sharedIn;
+    /// The last term in which this leader had the other node's backend status, or did not need it; 0 if there is none.
+    private long informedIn;
 
     private boolean shared;
     private MonotonicTime deadline = MonotonicTime.ZERO;
@@ -132,7 +132,14 @@ public final class Witness {
     /// Records whether the local leader has learned the other node's backend status, and that node has the newest one.
     public void statusShared(boolean both) {
         shared = both && cluster.lease().isElected() && !isAlone();
-        sharedIn = shared ? cluster.lease().electedTerm() : sharedIn;
+        informedIn = shared ? cluster.lease().electedTerm() : informedIn;
+    }
+
+    /// Handles [Event.CommitsAreLocal].
+    public void commitsAreLocal(long term) {
+        if (cluster.lease().isElected() && term == cluster.lease().electedTerm()) {
+            informedIn = term;
+        }
     }
 
     /// Handles the store's answer.
@@ -288,7 +295,7 @@ public final class Witness {
         if (!isAlone()) {
             return shared ? Optional.empty() : view.ahead();
         }
-        boolean informed = sharedIn > 0 && record.vote().term() <= sharedIn;
+        boolean informed = informedIn > 0 && record.vote().term() <= informedIn;
         return informed || cluster.rules().mayActAlone(view.ahead(), cluster.localId())
                 ? Optional.of(cluster.localId())
                 : view.ahead();

@@ -93,6 +93,10 @@ public sealed interface Event {
     /// @param recordedPrimary the backend that counts as the primary until the backend status is known; negative if unknown
     record PrimaryHostPreferred(boolean preferred, int recordedPrimary) implements Event {}
 
+    /// The cluster record was read in this term, and shows that a server of this host has every acknowledged commit. The leader may
+    /// then act alone, even if the witness store marks the other node as ahead.
+    record CommitsAreLocal(long term) implements Event {}
+
     /// An [org.pgwatchdog.core.effect.Effect.Escalate] with this ticket ended.
     record EscalationEnded(long ticket, boolean succeeded, String detail) implements Event {}
 

@@ -172,6 +172,7 @@ final class LegacyMachine {
                     Event.AddressMayLinger _,
                     Event.AddressMayOverlap _,
                     Event.PrimaryHostPreferred _,
+                    Event.CommitsAreLocal _,
                     Event.ShutdownProgressed _,
                     Event.VipReadinessReported _ -> {}
             // This protocol knows no leases.
