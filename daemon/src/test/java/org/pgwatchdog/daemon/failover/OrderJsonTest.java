@@ -109,7 +109,7 @@ class OrderJsonTest {
 
     @Test
     void theTermsAreAMemberThatEarlierReleasesIgnore() throws IOException {
-        var epoch = new Epoch(7, 1, new WalPosition(1, 64), true, false, Report.NOWHERE);
+        var epoch = new Epoch(7, 1, new WalPosition(1, 64), true, false, true, Report.NOWHERE);
         var request =
                 new OrderJson.Request(
                         Order.of(Order.Kind.PROMOTE, 1, 2), new Terms(epoch, 96, false));

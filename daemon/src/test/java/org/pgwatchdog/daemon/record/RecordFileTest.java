@@ -80,6 +80,7 @@ class RecordFileTest {
                                 new WalPosition(4, 800),
                                 true,
                                 false,
+                                false,
                                 new WalPosition(5, 800)));
     }
 

@@ -58,6 +58,11 @@ public record Choice(
                 required(),
                 !next.standbys().isEmpty(),
                 reports.stream().allMatch(this::cannotConnect),
+                reports.stream()
+                        .filter(Choice::needsPromotionToCommit)
+                        .map(Report::backend)
+                        .toList()
+                        .containsAll(next.replaced()),
                 Report.NOWHERE);
     }
 
@@ -90,6 +95,13 @@ public record Choice(
                 || one.has(Flag.ISOLATED)
                 || one.backend() == record.primary()
                 || (record.replaced().contains(one.backend()) && !mayHaveFollowed);
+    }
+
+    private static boolean needsPromotionToCommit(Report one) {
+        return switch (one.state()) {
+            case STANDBY, STARTING, CRASHED_STANDBY, EMPTY, DAMAGED, REPAIRING -> true;
+            case PRIMARY, PROMOTING, STOPPED, CRASHED_PRIMARY, AWAITS_COPY, UNKNOWN -> false;
+        };
     }
 
     private static boolean isCutOff(Report one) {

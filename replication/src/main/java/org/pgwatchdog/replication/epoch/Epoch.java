@@ -15,6 +15,7 @@ import org.pgwatchdog.replication.rules.Report;
 /// @param required the WAL that this server and any replacement must have
 /// @param synchronous whether the record relies on its commits waiting for a standby from the start
 /// @param exclusive whether no other server could connect to it without being told to
+/// @param demoted whether all replaced primaries were seen to have lost that role, so that none can commit without a new epoch
 /// @param start its timeline and switch point; [Report#NOWHERE] until they are verified. The LSN is zero if pgwatchdog has not promoted it
 public record Epoch(
         long number,
@@ -22,8 +23,10 @@ public record Epoch(
         WalPosition required,
         boolean synchronous,
         boolean exclusive,
+        boolean demoted,
         WalPosition start) {
-    public static final Epoch NONE = new Epoch(0, -1, Report.NOWHERE, false, false, Report.NOWHERE);
+    public static final Epoch NONE =
+            new Epoch(0, -1, Report.NOWHERE, false, false, false, Report.NOWHERE);
 
     public Epoch {
         Objects.requireNonNull(required);
@@ -54,14 +57,26 @@ public record Epoch(
         return server.timeline() > required.timeline() && !isReachedBy(server);
     }
 
+    /// Whether this server is on the verified timeline, by its ID and its switch point.
+    public boolean hasTimelineOf(Report server) {
+        List<WalPosition> history = server.details().history();
+        return !history.isEmpty()
+                && start.equals(new WalPosition(server.timeline(), history.getLast().offset()));
+    }
+
     /// This epoch for a promotion that goes ahead although the record could not be written.
     public Epoch unstored() {
-        return new Epoch(0, primary, required, synchronous, exclusive, start);
+        return new Epoch(0, primary, required, synchronous, exclusive, demoted, start);
     }
 
     /// Whether this backend cannot have acknowledged a commit, because its commits need a standby and none has followed it.
     public boolean provesNoCommitOn(int backend) {
         return isStored() && awaitsVerificationOf(backend) && synchronous && exclusive;
+    }
+
+    /// Whether no server at all can have acknowledged a commit beyond the required position.
+    public boolean provesNoCommitSinceChoice() {
+        return provesNoCommitOn(primary) && demoted && !required.equals(Report.NOWHERE);
     }
 
     /// Returns the epoch with the timeline of its primary; this epoch unless the report verifies the promotion.
@@ -79,6 +94,7 @@ public record Epoch(
                 required,
                 synchronous,
                 exclusive,
+                demoted,
                 new WalPosition(server.timeline(), switchPoint));
     }
 }

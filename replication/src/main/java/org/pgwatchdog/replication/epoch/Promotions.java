@@ -42,6 +42,7 @@ public record Promotions(Epoch epoch, Map<Integer, End> superseded, Map<Integer,
                 Report.NOWHERE,
                 false,
                 false,
+                false,
                 new WalPosition(record.timeline(), 0));
     }
 
@@ -126,6 +127,11 @@ public record Promotions(Epoch epoch, Map<Integer, End> superseded, Map<Integer,
     /// can tell the two timelines apart.
     public boolean isTwin(Report server, Report primary, WalHistory history) {
         return history.divergenceOf(server, primary) > abandonedFrom(server).orElse(Long.MAX_VALUE);
+    }
+
+    /// Whether this server is on the timeline of a promotion that has failed its verification or has been superseded.
+    public boolean hasDiscarded(Report server) {
+        return isIncomplete(server) || abandonedFrom(server).isPresent();
     }
 
     /// Whether this server was promoted without all required WAL, and has not been replaced yet.

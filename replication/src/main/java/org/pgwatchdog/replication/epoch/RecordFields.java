@@ -28,6 +28,9 @@ public final class RecordFields {
             fields.put("required", text(epoch.required()));
             fields.put("synchronous", epoch.synchronous() ? "1" : "0");
             fields.put("exclusive", epoch.exclusive() ? "1" : "0");
+            if (epoch.demoted()) {
+                fields.put("demoted", Long.toString(epoch.number()));
+            }
             fields.put("start", text(epoch.start()));
             fields.put(
                     "superseded",
@@ -71,13 +74,15 @@ public final class RecordFields {
 
     /// Removes the fields that it reads.
     private static Promotions takePromotions(ClusterRecord base, Map<String, String> fields) {
+        String number = take(fields, "epoch");
         var epoch =
                 new Epoch(
-                        Long.parseLong(take(fields, "epoch")),
+                        Long.parseLong(number),
                         base.primary(),
                         position(take(fields, "required")),
                         take(fields, "synchronous").equals("1"),
                         take(fields, "exclusive").equals("1"),
+                        number.equals(fields.remove("demoted")),
                         position(take(fields, "start")));
         Map<Integer, Promotions.End> superseded = new TreeMap<>();
         entries(take(fields, "superseded"), 3)

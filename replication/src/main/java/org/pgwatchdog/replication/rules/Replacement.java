@@ -10,9 +10,12 @@ import org.pgwatchdog.replication.epoch.Promotions;
 ///
 /// @param strays the servers whose timelines are not part of the cluster's history
 record Replacement(Promotions promotions, List<Report> strays) {
-    /// Whether every acknowledged commit lies before the position that the failed promotion should have reached.
+    /// Whether every acknowledged commit lies before the position that the last promotion had to reach. The recorded standbys then need not be compared.
+    ///
+    /// The record of the replacement is stored only if the record is unchanged, so that promotion can no longer be verified afterwards.
     boolean needsOnlyRequiredWal() {
-        return incomplete().anyMatch(promotions.epoch()::provesNoCommitOn);
+        Epoch epoch = promotions.epoch();
+        return epoch.provesNoCommitSinceChoice() || incomplete().anyMatch(epoch::provesNoCommitOn);
     }
 
     /// Why the cluster must not continue from this standby; empty if it may.

@@ -15,6 +15,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.pgwatchdog.replication.epoch.Promotions;
 import org.pgwatchdog.replication.fitness.ReportFindings;
+import org.pgwatchdog.replication.report.Outage;
 import org.pgwatchdog.replication.report.ReplayTime;
 import org.pgwatchdog.replication.report.WalEnd;
 import org.pgwatchdog.replication.rules.Details.Flag;
@@ -283,13 +284,12 @@ public final class Succession {
                 || (one.backend() != promoted
                         && !isRecordedSuccessor(one)
                         && !isRivalledByLateSuccessor(one, copies)
-                        && timelines.isStray(one, copies, view, wish));
+                        && timelines.isStray(one, copies, view, wish, promotions.epoch()));
     }
 
     /// Whether this server is on the timeline of a promotion that has failed its verification or has been superseded.
     private boolean isDiscarded(Report one) {
-        return promotions.isIncomplete(one)
-                || promotions.abandonedFrom(one).isPresent()
+        return promotions.hasDiscarded(one)
                 || (!wish.forced() && promotions.epoch().isBypassedBy(one));
     }
 
@@ -545,7 +545,7 @@ public final class Succession {
         boolean isStuck =
                 !wish.forced()
                         && all.stream()
-                                .filter(one -> one.is(State.UNKNOWN))
+                                .filter(Outage::isLasting)
                                 .map(Report::backend)
                                 .filter(id -> id != wish.lost())
                                 .anyMatch(id -> view.attached().equals(Set.of(id)));

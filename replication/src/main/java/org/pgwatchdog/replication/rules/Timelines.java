@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
+import org.pgwatchdog.replication.epoch.Epoch;
 import org.pgwatchdog.replication.rules.Lineage.Relation;
 import org.pgwatchdog.replication.rules.Report.State;
 import org.pgwatchdog.replication.rules.Trouble.Code;
@@ -36,13 +37,21 @@ final class Timelines {
     }
 
     /// Whether this server is on a timeline that is not, or is no longer, part of the cluster's history.
-    boolean isStray(Report one, Collection<Report> all, ClusterView view, Succession.Wish wish) {
+    ///
+    /// Nothing is inferred about the timeline that the record has verified. The saved upstreams and the last primary can be older than
+    /// that promotion, for example if the leader's host was frozen.
+    boolean isStray(
+            Report one,
+            Collection<Report> all,
+            ClusterView view,
+            Succession.Wish wish,
+            Epoch epoch) {
         Code trouble = one.trouble().code();
         if (trouble == Code.SECOND_PRIMARY || trouble == Code.AHEAD_OF_PRIMARY) {
             return true;
         }
         Report last = wish.lastPrimary();
-        if (one.backend() == wish.lost() || one.timeline() == 0) {
+        if (one.backend() == wish.lost() || one.timeline() == 0 || epoch.hasTimelineOf(one)) {
             return false;
         }
         if (last.backend() == wish.lost()

@@ -291,7 +291,8 @@ public final class Upkeep {
             // This begins a failover, which finds the recorded primary.
             return Step.DETACH;
         }
-        if (means.local() && own.is(State.PRIMARY) && promotions.isIncomplete(own)) {
+        if (means.local() && own.is(State.PRIMARY) && promotions.hasDiscarded(own)) {
+            // It could otherwise hold the permit that the recorded primary needs.
             return Step.DEMOTE;
         }
         boolean isTwin = source.filter(it -> promotions.isTwin(own, it, history)).isPresent();

@@ -7,12 +7,14 @@ import static org.pgwatchdog.replication.rules.Reports.primary;
 import static org.pgwatchdog.replication.rules.Reports.silent;
 import static org.pgwatchdog.replication.rules.Reports.view;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.pgwatchdog.database.WalPosition;
 import org.pgwatchdog.replication.epoch.Choice;
+import org.pgwatchdog.replication.epoch.FullCopy;
 import org.pgwatchdog.replication.epoch.FullRecord;
 import org.pgwatchdog.replication.rules.Succession.Step;
 
@@ -88,6 +90,58 @@ final class VerifiedPromotionTest {
         assertThat(next(choose(asynchronous, silent(0), asynchronous, other), later))
                 .as("its commits did not wait")
                 .isInstanceOf(Step.Wait.class);
+    }
+
+    @Test
+    void anEmptyFormerPrimaryIsNotNeededIfNoServerCanHaveCommittedSinceTheChoice() {
+        Report empty = Report.of(0, Report.State.EMPTY);
+        Report other = cutOff(2, 1, 200);
+        FullCopy copy =
+                FullCopy.proposal(
+                        new RecordCopy.Ballot(1, 1), choose(SUCCESSOR, empty, SUCCESSOR, other));
+        FullRecord chosen = FullCopy.parse(copy.format()).orElseThrow().record();
+
+        assertThat(next(chosen, empty, silent(1), other)).isEqualTo(new Step.Promote(2));
+        assertThat(next(chosen, empty, silent(1), cutOff(2, 1, 199))).isInstanceOf(Step.Wait.class);
+        assertThat(
+                        next(
+                                chosen.verifiedBy(after(1, 200, primary(1, 2, 900))),
+                                empty,
+                                silent(1),
+                                other))
+                .as("standbys could follow the successor")
+                .isInstanceOf(Step.Wait.class);
+        assertThat(next(choose(SUCCESSOR, silent(0), SUCCESSOR, other), empty, silent(1), other))
+                .as("the former primary could have resumed")
+                .isInstanceOf(Step.Wait.class);
+    }
+
+    /// The leader was frozen during its failover. Meanwhile, the successor committed with backend 2, and was lost.
+    @Test
+    void aStandbyOnTheVerifiedTimelineIsNotTakenForAStray() {
+        var succession =
+                new Succession(NAMES, new Succession.Wish(0, -1, false, primary(0, 1, 210)));
+        Step _ =
+                succession.next(
+                        Duration.ZERO,
+                        view(0, 0, 1, 2),
+                        List.of(silent(0), SUCCESSOR, Reports.waiting(2, 1, 200, 0)));
+        FullRecord later =
+                choose(SUCCESSOR, silent(0), SUCCESSOR, cutOff(2, 1, 200))
+                        .verifiedBy(after(1, 200, primary(1, 2, 300)));
+        succession.recordIs(later.base().writtenBy(1, 2, Set.of(2)));
+        succession.promotionsAre(later.promotions());
+
+        assertThat(
+                        succession.next(
+                                Succession.PATIENCE,
+                                view(-1, 0, 2),
+                                List.of(
+                                        cutOff(0, 1, 210),
+                                        silent(1),
+                                        after(1, 200, cutOff(2, 2, 300)))))
+                .as("SAFETY")
+                .isEqualTo(new Step.Promote(2));
     }
 
     @Test
