@@ -10,6 +10,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentSkipListSet;
 import org.jspecify.annotations.Nullable;
 import org.pgwatchdog.command.progress.LongStep;
+import org.pgwatchdog.command.scheduling.Scheduler;
 import org.pgwatchdog.command.time.Task;
 import org.pgwatchdog.command.time.TimeLimit;
 import org.pgwatchdog.database.ArchiveStatus;
@@ -198,7 +199,7 @@ final class ArchiveBacklog implements AutoCloseable {
         for (String name : List.copyOf(waiting)) {
             if (!status.exists(name)) {
                 LOG.warn("a WAL file was removed before it was archived: {} {}", data.path(), name);
-                removedAt = System.nanoTime();
+                removedAt = Scheduler.now();
                 removed.add(name);
                 waiting.remove(name);
             }

@@ -1,9 +1,5 @@
 package org.pgwatchdog.replication;
 
-import java.io.IOException;
-import java.net.InetSocketAddress;
-import java.net.Socket;
-import java.net.UnknownHostException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -18,7 +14,7 @@ import org.pgwatchdog.replication.rules.ClusterView;
 /// Keeps a primary from committing alone while the other hosts cannot reach its port. Their health checks are about to
 /// start a failover, and a single commit without a standby would make that failover impossible. One thread.
 final class BlockedPort {
-    private static final Duration CONNECT = Duration.ofMillis(500);
+    static final Duration CONNECT = Duration.ofMillis(500);
 
     /// Long enough for the kernel to repeat a lost packet.
     static final Duration CONNECT_PATIENTLY = Duration.ofMillis(1200);
@@ -50,28 +46,6 @@ final class BlockedPort {
         this.databases = databases;
         this.primary = primary;
         this.others = backends.stream().filter(id -> id != primary).toList();
-    }
-
-    /// Answers [Order.Kind#TRY_PORT]. PostgreSQL does not log a connection on which nothing is sent.
-    ///
-    /// @return the reason for the failure; empty after a success, and if the name does not resolve, which causes no failover
-    static String tryToConnect(ReplicationPlan.Member server) {
-        return tryToConnect(server, CONNECT);
-    }
-
-    static String tryToConnect(ReplicationPlan.Member server, Duration limit) {
-        if (server.host().startsWith("/")) {
-            return "";
-        }
-        try (Socket socket = new Socket()) {
-            socket.connect(
-                    new InetSocketAddress(server.host(), server.port()), (int) limit.toMillis());
-            return "";
-        } catch (UnknownHostException _) {
-            return "";
-        } catch (IOException e) {
-            return e.toString();
-        }
     }
 
     /// Whether a failover is to be expected, for which the primary should keep its synchronous standbys. Blocks.

@@ -5,11 +5,9 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 import org.pgwatchdog.command.progress.LongStep;
 import org.pgwatchdog.command.progress.ProcessActivity;
 import org.pgwatchdog.command.time.Task;
-import org.pgwatchdog.replication.rules.Trouble;
 import org.pgwatchdog.session.LoginTarget;
 import org.pgwatchdog.session.PgSession;
 import org.pgwatchdog.session.SessionException;
@@ -20,9 +18,6 @@ final class Checkpoints {
     /// The limit for a server on a host without pgwatchdog. SQL does not show the progress of an immediate checkpoint. TCP
     /// keepalives end the wait earlier if that host fails.
     private static final Duration UNOBSERVED_MAX = Duration.ofHours(1);
-
-    /// How long [#continueInBackground] waits.
-    private static final Duration FOREGROUND = Duration.ofSeconds(2);
 
     private static final Duration POLL = Duration.ofMillis(250);
 
@@ -36,7 +31,6 @@ final class Checkpoints {
     private final Supplier<List<LoginTarget>> logins;
     private final Optional<Path> directory;
     private final Duration stallLimit;
-    private @Nullable Task<Trouble> background;
 
     /// @param directory the data directory; empty if the server is on another host
     Checkpoints(Supplier<List<LoginTarget>> logins, Optional<Path> directory, Duration stallLimit) {
@@ -57,26 +51,6 @@ final class Checkpoints {
     void switchWal(boolean always) throws SessionException {
         try (Sql sql = new Sql(logins, directory.isPresent())) {
             sql.ask(always ? "SELECT pg_switch_wal()" : SWITCH_WAL, Database.WRITE);
-        }
-    }
-
-    /// Begins a checkpoint unless that of an earlier call is still running, and waits only briefly.
-    synchronized void continueInBackground() throws StepFailure {
-        if (background == null || background.result().isDone()) {
-            background = Task.start("checkpoint", this::tryToWrite);
-        }
-        Trouble failure = background.await(FOREGROUND).orElse(Trouble.NONE);
-        if (!failure.isNone()) {
-            throw new StepFailure(failure);
-        }
-    }
-
-    private Trouble tryToWrite() {
-        try {
-            write();
-            return Trouble.NONE;
-        } catch (SessionException e) {
-            return StepFailure.of(e).trouble();
         }
     }
 

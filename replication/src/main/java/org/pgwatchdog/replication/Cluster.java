@@ -2,6 +2,7 @@ package org.pgwatchdog.replication;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.pgwatchdog.replication.epoch.FullCopy;
 import org.pgwatchdog.replication.epoch.Terms;
@@ -68,6 +69,10 @@ public interface Cluster {
 
     /// Tells the bridge whether the cluster record determines the primary. Returns at once.
     default void recordApplies(boolean applies) {}
+
+    /// If this node leads alone but the witness store marks the other node as ahead, tests the condition, and lets this node act if
+    /// it holds.
+    default void overruleWitnessIf(BooleanSupplier commitsAreLocal) {}
 
     /// Has the pools let go of the primary, and the cluster replace it by this backend. That ends in [Replication#failOver].
     ///

@@ -1,7 +1,6 @@
 package org.pgwatchdog.replication;
 
 import java.time.Duration;
-import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -10,6 +9,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.pgwatchdog.command.time.Task;
 import org.pgwatchdog.command.time.TimeLimit;
 import org.pgwatchdog.command.time.Waits;
+import org.pgwatchdog.replication.session.ServerSession;
 import org.pgwatchdog.session.SessionException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -20,14 +20,6 @@ import org.slf4j.LoggerFactory;
 /// commits a transaction in each round, because an application that only reads produces no WAL.
 final class CommitProbe {
     private static final Logger LOG = LoggerFactory.getLogger(CommitProbe.class);
-
-    /// The commit record of this transaction is flushed by the WAL writer, so the query waits neither for the disk nor for a
-    /// standby.
-    private static final String QUERY =
-            """
-            SELECT application_name, flush_lsn - '0/0', txid_current()
-            FROM pg_stat_replication WHERE state IN ('streaming', 'catchup')\
-            """;
 
     private static final Duration PAUSE = Duration.ofMillis(300);
 
@@ -40,8 +32,7 @@ final class CommitProbe {
     /// How long the first request waits for evidence.
     private static final Duration FIRST_RESULT = Duration.ofSeconds(2);
 
-    private final ReplicationPlan plan;
-    private final Sql sql;
+    private final ServerSession session;
 
     /// By standby, how long its last progress remains evidence.
     private final Map<Integer, TimeLimit> progress = new ConcurrentHashMap<>();
@@ -50,9 +41,8 @@ final class CommitProbe {
     private TimeLimit firstResult = new TimeLimit(Duration.ZERO);
     private boolean running;
 
-    CommitProbe(ReplicationPlan plan, Sql sql) {
-        this.plan = plan;
-        this.sql = sql;
+    CommitProbe(ServerSession session) {
+        this.session = session;
     }
 
     /// The standbys that have confirmed new WAL in the last seconds. Blocks briefly if the test has to begin.
@@ -86,7 +76,8 @@ final class CommitProbe {
         Map<Integer, Long> flushed = new TreeMap<>();
         while (continues()) {
             try {
-                sql.ask(QUERY, Sql.PATIENCE).forEach(row -> note(row, flushed));
+                session.writeAndListFlushed()
+                        .forEach((standby, lsn) -> note(standby, lsn, flushed));
             } catch (SessionException | RuntimeException e) {
                 LOG.debug("the test commit has failed", e);
             }
@@ -94,12 +85,7 @@ final class CommitProbe {
         }
     }
 
-    private void note(List<String> row, Map<Integer, Long> flushed) {
-        int standby = plan.backendNamed(row.get(0));
-        if (standby < 0 || row.get(1).isEmpty()) {
-            return;
-        }
-        long now = Long.parseLong(row.get(1));
+    private void note(int standby, long now, Map<Integer, Long> flushed) {
         if (now > flushed.getOrDefault(standby, now)) {
             progress.put(standby, new TimeLimit(VALIDITY));
         }

@@ -6,6 +6,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
+import org.pgwatchdog.command.scheduling.Scheduler;
 import org.pgwatchdog.database.StandbyStart;
 import org.pgwatchdog.replication.rules.Details;
 import org.pgwatchdog.replication.rules.Trouble;
@@ -63,7 +64,7 @@ final class ConfigurationCheck {
     Details addTo(Details details) throws SessionException {
         Result result = last;
         if (result == null || Polling.since(result.at()).compareTo(AGE_MAX) > 0) {
-            result = new Result(check(), System.nanoTime());
+            result = new Result(check(), Scheduler.now());
             last = result;
         }
         Details all = details;

@@ -50,7 +50,7 @@ final class CrashRecoveryWatch implements AutoCloseable {
     CrashRecoveryWatch(
             Database database, Databases databases, Cluster cluster, Supplier<Duration> timeout) {
         this.database = database;
-        this.server = database.local().orElseThrow();
+        this.server = database.installed().orElseThrow();
         this.databases = databases;
         this.cluster = cluster;
         this.timeout = timeout;

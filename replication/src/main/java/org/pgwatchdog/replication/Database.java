@@ -1,18 +1,19 @@
 package org.pgwatchdog.replication;
 
 import java.io.IOException;
-import java.nio.file.Files;
 import java.time.Duration;
-import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantLock;
 import org.pgwatchdog.command.progress.LongStep;
 import org.pgwatchdog.command.progress.StepProgress;
+import org.pgwatchdog.command.scheduling.Scheduler;
 import org.pgwatchdog.command.time.TimeLimit;
 import org.pgwatchdog.database.DataDirectory;
 import org.pgwatchdog.database.LocalServer;
 import org.pgwatchdog.database.Upstream;
+import org.pgwatchdog.database.control.ServerControl;
 import org.pgwatchdog.replication.epoch.Terms;
 import org.pgwatchdog.replication.report.Measurements;
 import org.pgwatchdog.replication.report.ReplayTime;
@@ -24,8 +25,9 @@ import org.pgwatchdog.replication.rules.Report;
 import org.pgwatchdog.replication.rules.Slots;
 import org.pgwatchdog.replication.rules.Trouble;
 import org.pgwatchdog.replication.rules.WalHistory;
-import org.pgwatchdog.session.LoginTarget;
-import org.pgwatchdog.session.PoolPassword;
+import org.pgwatchdog.replication.session.Connector;
+import org.pgwatchdog.replication.session.ServerSession;
+import org.pgwatchdog.replication.session.SlotSession;
 import org.pgwatchdog.session.SessionException;
 
 /// Carries out orders on one database: with its files and programs if it is on this host, otherwise by SQL as far as that
@@ -48,19 +50,19 @@ final class Database implements AutoCloseable {
 
     private final ReplicationPlan plan;
     private final ReplicationPlan.Member member;
-    private final Optional<LocalServer> local;
-    private final Sql sql;
-    private final PhysicalSlots slots;
-    private final StatusQueries questions;
+    private final Optional<ServerControl> local;
+    private final Connector connector;
+    private final ServerSession session;
     private final StatusCollector examination;
     private final Promoter promoter;
     private final PromotionNote promotion;
     private final ReplayMonitor replay;
     private final WalReceiverProcess receiver;
-    private final LastAnswer lastAnswer = new LastAnswer(System::nanoTime);
-    private final Checkpoints checkpoints;
+    private final LastAnswer lastAnswer = new LastAnswer(Scheduler::now);
+
     private final ReentrantLock changing = new ReentrantLock();
     private final AtomicLong failoverOrders = new AtomicLong();
+    private volatile Set<String> blockedSlots = Set.of();
     private volatile boolean repairing;
     private volatile boolean rebuiltWhileRunning;
     private volatile boolean recoveryAbandoned;
@@ -80,80 +82,48 @@ final class Database implements AutoCloseable {
             ReplicationPlan plan,
             FailoverLimits limits,
             ReplicationPlan.Member member,
-            Optional<LocalServer> local) {
+            Optional<ServerControl> local,
+            Connector connector) {
         this.plan = plan;
         this.member = member;
         this.local = local;
-        this.sql = new Sql(this::logins, local.isPresent(), this::isShuttingDown);
-        this.slots = new PhysicalSlots(sql);
-        this.questions = new StatusQueries(plan, member.backend(), sql, this::managedConninfo);
-        this.examination = new StatusCollector(questions, local);
-        this.promoter = new Promoter(plan, limits, this, sql, questions);
-        this.replay = new ReplayMonitor(local);
+        this.connector = connector;
+        this.session = connector.open(member, this::managedConninfo);
+        this.examination = new StatusCollector(session, local);
+        this.promoter = new Promoter(plan, limits, this);
+        this.replay = new ReplayMonitor(installed());
         this.promotion = new PromotionNote(local);
-        this.receiver = new WalReceiverProcess(sql, local);
-        this.checkpoints =
-                new Checkpoints(
-                        this::logins,
-                        local.map(server -> server.data().path()),
-                        LongStep.STALL_LIMIT);
+        this.receiver = new WalReceiverProcess(session, local);
     }
 
     ReplicationPlan.Member member() {
         return member;
     }
 
-    Optional<LocalServer> local() {
+    Optional<ServerControl> local() {
         return local;
     }
 
+    ServerSession session() {
+        return session;
+    }
+
+    /// The server of this host, for work that the simulation leaves out, such as archiving WAL or reading `/proc`. Empty for a simulated server.
+    Optional<LocalServer> installed() {
+        return local.filter(LocalServer.class::isInstance).map(LocalServer.class::cast);
+    }
+
+    /// The connection to a real server, for queries that the simulation leaves out.
     Sql sql() {
-        return sql;
+        return sqlSession().sql();
+    }
+
+    private SqlSession sqlSession() {
+        return (SqlSession) session;
     }
 
     long freeBytes() {
         return examination.freeBytes();
-    }
-
-    /// On this host as the owner of the files, whom `initdb` has made the superuser.
-    private List<LoginTarget> logins() {
-        String name = "pgwatchdog_replication";
-        LoginTarget remote =
-                new LoginTarget(
-                        member.host(),
-                        member.port(),
-                        ReplicationPlan.DATABASE,
-                        plan.user(),
-                        plan.password(),
-                        name);
-        try {
-            Optional<String> socket =
-                    local.isPresent() ? local.get().data().socketDirectory() : Optional.empty();
-            if (socket.isPresent() && local.get().data().missingSocket().isEmpty()) {
-                DataDirectory data = local.get().data();
-                String owner = Files.getOwner(data.path()).getName();
-                return List.of(
-                        new LoginTarget(
-                                socket.get(),
-                                data.port().orElse(member.port()),
-                                ReplicationPlan.DATABASE,
-                                owner,
-                                PoolPassword.NONE,
-                                name),
-                        remote);
-            }
-        } catch (IOException _) {
-            // The report says what is wrong with the files.
-        }
-        return List.of(remote);
-    }
-
-    private boolean isShuttingDown() {
-        try {
-            return local.isPresent() && local.get().data().isShuttingDown();
-        } catch (IOException _) {
-            return false;
-        }
     }
 
     private String managedConninfo(int source) {
@@ -185,12 +155,25 @@ final class Database implements AutoCloseable {
         }
     }
 
-    PhysicalSlots slots() {
-        return slots;
+    SlotSession slots() {
+        return session.slots();
+    }
+
+    /// Sets the slots that [Order.Kind#ADMIT] refuses. A standby that connects would move its new slot back to the WAL that is to be removed.
+    void blockSlots(Set<String> names) {
+        blockedSlots = Set.copyOf(names);
+    }
+
+    private void admit(int standby) throws StepFailure, SessionException {
+        String name = Slots.of(standby);
+        if (blockedSlots.contains(name)) {
+            throw StepFailure.of("the primary is removing WAL, because its disk is nearly full");
+        }
+        slots().ensureValid(name);
     }
 
     FailoverSlots failoverSlots() {
-        return new FailoverSlots(this, sql);
+        return new FailoverSlots(this);
     }
 
     ReplayMonitor replay() {
@@ -241,7 +224,7 @@ final class Database implements AutoCloseable {
 
     /// A report in which nothing is from an earlier one. The server must answer.
     Report freshReport() throws SessionException {
-        return questions.freshReport();
+        return session.freshReport();
     }
 
     /// The result of the last examination. Returns at once.
@@ -260,7 +243,7 @@ final class Database implements AutoCloseable {
 
     /// How its commits are being confirmed; empty unless it is a primary.
     Optional<Confirmations> confirmations() throws SessionException {
-        return questions.confirmations();
+        return session.confirmations();
     }
 
     /// Carries out an order that is for this database itself.
@@ -277,36 +260,38 @@ final class Database implements AutoCloseable {
                     Report report = report();
                     WalHistory history =
                             report.is(Report.State.PRIMARY)
-                                    ? questions.history(report.timeline())
+                                    ? session.history(report.timeline())
                                     : WalHistory.NONE;
                     return new Reply(Trouble.NONE, "", report, history, 0, false);
                 }
-                case SWITCH_WAL -> checkpoints.switchWal(order.forced());
-                case WRITE_BACK -> local.ifPresent(LocalServer::writeBackDirtyPages);
+                case SWITCH_WAL -> session.switchWal(order.forced());
+                case WRITE_BACK -> installed().ifPresent(LocalServer::writeBackDirtyPages);
                 case CHECKPOINT -> {
-                    local.ifPresent(LocalServer::writeBackDirtyPages);
-                    checkpoints.write();
+                    installed().ifPresent(LocalServer::writeBackDirtyPages);
+                    session.checkpoint();
                     removeEmptyLostAndFound();
-                    long bytes = order.other() < 0 ? checkpoints.databaseBytes() : 0;
+                    long bytes = order.other() < 0 ? sqlSession().databaseBytes() : 0;
                     return new Reply(Trouble.NONE, "", report(), WalHistory.NONE, bytes, false);
                 }
                 case TRY_PORT -> {
                     String failure =
                             local.isPresent()
-                                    ? BlockedPort.tryToConnect(plan.member(order.other()))
+                                    ? connector.tryPort(
+                                            plan.member(order.other()), BlockedPort.CONNECT)
                                     : "";
                     return new Reply(Trouble.NONE, failure, report(), WalHistory.NONE, 0, false);
                 }
                 case SETTINGS -> {
-                    return Restarts.settings(this, sql);
+                    return Restarts.settings(this, sql());
                 }
                 case LIST_UNLOGGED -> {
                     return Reply.done(
-                                    member.backend(), new UnloggedData(this::sessionIn).describe())
+                                    member.backend(),
+                                    new UnloggedData(sqlSession()::sqlIn).describe())
                             .with(report());
                 }
-                case ADMIT -> slots.admit(plan.member(order.other()).backend());
-                case DROP_SLOT -> slots.drop(order.slot());
+                case ADMIT -> admit(plan.member(order.other()).backend());
+                case DROP_SLOT -> slots().drop(order.slot());
                 case DEMOTE -> change(this::demote);
                 case CUT_OFF ->
                         change(terms.withoutArchive() ? this::suspendArchive : this::cutOff);
@@ -371,12 +356,20 @@ final class Database implements AutoCloseable {
         rebuiltWhileRunning = now;
     }
 
-    LocalServer server() throws StepFailure {
-        return local.orElseThrow(() ->
-                StepFailure.of(
-                        "backend "
-                                + member.backend()
-                                + " cannot be stopped or started: no pgwatchdog on its host manages it"));
+    ServerControl server() throws StepFailure {
+        return local.orElseThrow(this::notLocal);
+    }
+
+    /// See [#installed].
+    LocalServer installedServer() throws StepFailure {
+        return installed().orElseThrow(this::notLocal);
+    }
+
+    private StepFailure notLocal() {
+        return StepFailure.of(
+                "backend "
+                        + member.backend()
+                        + " cannot be stopped or started: no pgwatchdog on its host manages it");
     }
 
     void demote() throws StepFailure, IOException {
@@ -418,7 +411,7 @@ final class Database implements AutoCloseable {
 
     /// Leaves a standby without a source and without a WAL receiver.
     void cutOff() throws StepFailure, IOException, SessionException {
-        Report before = questions.freshReport();
+        Report before = session.freshReport();
         if (!before.is(Report.State.STANDBY)) {
             return;
         }
@@ -471,9 +464,7 @@ final class Database implements AutoCloseable {
 
     private void terminateReceiver() throws IOException, SessionException {
         receiver.terminate();
-        boolean _ =
-                Polling.until(
-                        CUT_OFF, () -> sql.ask("SELECT pid FROM pg_stat_wal_receiver").isEmpty());
+        boolean _ = Polling.until(CUT_OFF, () -> !session.hasWalReceiver());
     }
 
     /// With synchronous replication the new primary commits nothing until a standby streams, and the WAL receiver starts only
@@ -482,15 +473,8 @@ final class Database implements AutoCloseable {
         receiveFrom(upstream(primary, Slots.of(member.backend())));
         Report now = report();
         if (now.has(Flag.REPLAY_BLOCKED) && !now.server().synchronousNames().isBlank()) {
-            terminateQueries();
+            session.terminateQueries();
         }
-    }
-
-    /// Terminates the sessions of a standby that may hold up its replay.
-    void terminateQueries() throws SessionException {
-        sql.ask(
-                "SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE backend_type = 'client backend'"
-                        + " AND xact_start IS NOT NULL AND application_name NOT LIKE 'pgwatchdog%'");
     }
 
     /// Whether it is a former primary that has not been compared with the current one yet.
@@ -507,7 +491,7 @@ final class Database implements AutoCloseable {
         int version =
                 local.isPresent()
                         ? local.get().data().version()
-                        : questions.report().server().version();
+                        : session.report().server().version();
         boolean released = isIsolated() && !upstream.conninfo().isEmpty();
         if (!upstream.conninfo().isEmpty()) {
             promotion.clear();
@@ -538,7 +522,7 @@ final class Database implements AutoCloseable {
     private boolean runsWith(Upstream upstream) {
         try {
             String wanted = local.map(it -> it.conninfo(upstream)).orElse(upstream.conninfo());
-            return sql.ask("SHOW primary_conninfo").getFirst().getFirst().equals(wanted);
+            return session.setting("primary_conninfo").equals(wanted);
         } catch (SessionException _) {
             return true; // It is starting, and so has just read the file.
         }
@@ -549,22 +533,15 @@ final class Database implements AutoCloseable {
         if (local.isPresent()) {
             return local.get().receiveFrom(upstream);
         }
-        // Its password is in the .pgpass of that host: PostgreSQL would log one that stands here.
-        sql.ask("ALTER SYSTEM SET primary_slot_name = " + Sql.literal(upstream.slot()), WRITE);
-        sql.ask("ALTER SYSTEM SET primary_conninfo = " + Sql.literal(upstream.conninfo()), WRITE);
-        sql.ask("SELECT pg_reload_conf()");
+        session.setUpstream(upstream);
         return true;
-    }
-
-    Checkpoints checkpoints() {
-        return checkpoints;
     }
 
     /// Every base backup and every rewind asks its source for a checkpoint first, so this is done in time for both.
     private void removeEmptyLostAndFound() {
         try {
-            if (local.isPresent()) {
-                local.get().data().removeEmptyLostAndFound();
+            if (installed().isPresent()) {
+                installed().get().data().removeEmptyLostAndFound();
             }
         } catch (IOException _) {
             // If the directory is in the way, pg_basebackup or pg_rewind names it.
@@ -573,28 +550,14 @@ final class Database implements AutoCloseable {
 
     /// Adds the progress of the base backup that it is receiving, if any.
     Reply withProgress(Reply reply) {
-        return local.flatMap(LocalServer::backupProgress)
+        return installed()
+                .flatMap(LocalServer::backupProgress)
                 .map(now -> reply.with(new Reply.Progress(now.copiedBytes(), now.totalBytes())))
                 .orElse(reply);
     }
 
-    private Sql sessionIn(String database) {
-        List<LoginTarget> ways =
-                logins().stream()
-                        .map(way ->
-                                new LoginTarget(
-                                        way.host(),
-                                        way.port(),
-                                        database,
-                                        way.user(),
-                                        way.password(),
-                                        way.applicationName()))
-                        .toList();
-        return new Sql(() -> ways, false);
-    }
-
     @Override
     public void close() {
-        sql.close();
+        session.close();
     }
 }

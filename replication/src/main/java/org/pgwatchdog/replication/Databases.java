@@ -15,8 +15,10 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.IntPredicate;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
+import org.pgwatchdog.command.scheduling.Scheduler;
 import org.pgwatchdog.command.time.Task;
-import org.pgwatchdog.database.LocalServer;
+import org.pgwatchdog.command.time.TimeLimit;
+import org.pgwatchdog.database.control.ServerControl;
 import org.pgwatchdog.replication.epoch.Terms;
 import org.pgwatchdog.replication.planned.HostShutdown;
 import org.pgwatchdog.replication.rules.ClusterRecord;
@@ -30,6 +32,7 @@ import org.pgwatchdog.replication.rules.Report;
 import org.pgwatchdog.replication.rules.Rollback;
 import org.pgwatchdog.replication.rules.Trouble;
 import org.pgwatchdog.replication.rules.Upkeep;
+import org.pgwatchdog.replication.session.Connector;
 
 /// Gets an order to any database: directly on this host, else to the node beside it, else by SQL. Keeps the last report of
 /// each. Thread-safe.
@@ -40,6 +43,7 @@ final class Databases implements AutoCloseable {
     private final ReplicationPlan plan;
     private final FailoverLimits limits;
     private final Cluster cluster;
+    private final Connector connector;
     private final Map<Integer, Database> direct = new TreeMap<>();
     private final Map<Integer, StandbySupervisor> supervisors = new TreeMap<>();
     private final Map<Integer, SynchronousKeeper> synchronousKeepers = new TreeMap<>();
@@ -62,8 +66,10 @@ final class Databases implements AutoCloseable {
     Databases(
             ReplicationPlan plan,
             FailoverLimits limits,
-            Map<Integer, LocalServer> servers,
+            Map<Integer, ? extends ServerControl> servers,
+            Connector connector,
             Cluster cluster) {
+        this.connector = connector;
         this.plan = plan;
         this.limits = limits;
         this.cluster = cluster;
@@ -75,10 +81,11 @@ final class Databases implements AutoCloseable {
         for (ReplicationPlan.Member member : plan.members()) {
             int id = member.backend();
             Database database =
-                    new Database(plan, limits, member, Optional.ofNullable(servers.get(id)));
+                    new Database(
+                            plan, limits, member, Optional.ofNullable(servers.get(id)), connector);
             direct.put(id, database);
             database.local()
-                    .ifPresent(_ -> commitProbes.put(id, new CommitProbe(plan, database.sql())));
+                    .ifPresent(_ -> commitProbes.put(id, new CommitProbe(database.session())));
             database.local()
                     .map(server ->
                             new SynchronousKeeper(
@@ -120,6 +127,10 @@ final class Databases implements AutoCloseable {
 
     FailoverLimits limits() {
         return limits;
+    }
+
+    Connector connector() {
+        return connector;
     }
 
     SlotKeepers slots() {
@@ -217,7 +228,7 @@ final class Databases implements AutoCloseable {
     }
 
     Reply send(Order order, Terms terms) {
-        long sent = System.nanoTime();
+        long sent = Scheduler.now();
         Reply reply =
                 isHere(order.backend())
                         ? carryOutHere(order, terms)
@@ -417,9 +428,9 @@ final class Databases implements AutoCloseable {
     }
 
     private void note(Report report) {
-        seen.put(report.backend(), new Seen(report, System.nanoTime()));
+        seen.put(report.backend(), new Seen(report, Scheduler.now()));
         if (report.is(Report.State.PRIMARY) && report.backend() == cluster.view().primary()) {
-            notePrimary(report, System.nanoTime());
+            notePrimary(report, Scheduler.now());
         }
         // What the files of a failed primary show must count even if its host falls silent next.
         lastPrimary.updateAndGet(last -> new Seen(last.report().advancedTo(report), last.at()));
@@ -480,11 +491,11 @@ final class Databases implements AutoCloseable {
     /// Waits for the results of [#postAll]. A backend that has not answered within the limit has a failed reply.
     static SortedMap<Integer, Reply> awaitAll(
             Map<Integer, CompletableFuture<Reply>> pending, Duration limit) {
-        pending.replaceAll((id, reply) ->
-                reply.completeOnTimeout(
-                        Reply.failed(id, "no answer"), limit.toMillis(), TimeUnit.MILLISECONDS));
+        var time = new TimeLimit(limit);
         SortedMap<Integer, Reply> replies = new TreeMap<>();
-        pending.forEach((id, reply) -> replies.put(id, reply.join()));
+        pending.values().forEach(reply -> Polling.completes(reply, time.remaining()));
+        pending.forEach(
+                (id, reply) -> replies.put(id, reply.getNow(Reply.failed(id, "no answer"))));
         return replies;
     }
 

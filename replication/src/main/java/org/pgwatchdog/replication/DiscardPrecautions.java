@@ -62,7 +62,7 @@ record DiscardPrecautions(
     ///
     /// @return the position after which its WAL must be saved; empty if there is nothing to save
     Optional<WalPosition> stopAndCheck() throws StepFailure, IOException {
-        LocalServer server = database.server();
+        LocalServer server = database.installedServer();
         if (server.runs()) {
             server.stop();
         }

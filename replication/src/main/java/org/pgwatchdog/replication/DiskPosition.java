@@ -2,9 +2,9 @@ package org.pgwatchdog.replication;
 
 import java.io.IOException;
 import java.util.Optional;
-import org.pgwatchdog.database.LocalServer;
 import org.pgwatchdog.database.StoredWal;
 import org.pgwatchdog.database.WalPosition;
+import org.pgwatchdog.database.control.ServerControl;
 import org.pgwatchdog.database.timeline.WalContents;
 import org.pgwatchdog.replication.report.WalEnd;
 import org.pgwatchdog.replication.rules.Details;
@@ -15,7 +15,7 @@ import org.slf4j.LoggerFactory;
 
 /// Gives a report the position of the WAL on the server's disk. SQL shows neither the WAL that a restarted standby has yet to replay,
 /// nor whether the WAL that it has received is valid. Blocks, with a limit.
-record DiskPosition(LocalServer server) {
+record DiskPosition(ServerControl server) {
     private static final Logger LOG = LoggerFactory.getLogger(DiskPosition.class);
 
     /// Completes the report of a server that does not answer.

@@ -11,6 +11,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import org.pgwatchdog.command.scheduling.Scheduler;
 import org.pgwatchdog.command.time.Waits;
 import org.pgwatchdog.replication.epoch.Choice;
 import org.pgwatchdog.replication.epoch.Epoch;
@@ -37,6 +38,7 @@ final class Failover {
 
     private final Databases databases;
     private final Cluster cluster;
+    private final FailoverTurns turns;
     private final Succession.Wish wish;
     private final Succession succession;
     private final Map<Integer, String> names;
@@ -51,10 +53,11 @@ final class Failover {
 
     private boolean planned;
     private String obstacle = "";
-    private final long begun = System.nanoTime();
+    private final long begun = Scheduler.now();
     private Duration grace = Order.Kind.LOOK.limit();
     private boolean promoted;
     private boolean onlyNeedsTime;
+    private boolean overtaken;
 
     /// Prepares a failover.
     ///
@@ -65,8 +68,10 @@ final class Failover {
             FailoverLimits limits,
             Databases databases,
             Cluster cluster,
+            FailoverTurns turns,
             Succession.Wish wish,
             boolean mayAttach) {
+        this.turns = turns;
         this.databases = databases;
         this.cluster = cluster;
         this.wish = wish;
@@ -105,7 +110,7 @@ final class Failover {
         onlyNeedsTime = false;
         look();
         // If a server does not respond, the first poll alone can take longer than the limit.
-        long start = System.nanoTime();
+        long start = Scheduler.now();
         List<Report> initial = List.copyOf(reports.values());
         Set<Class<?>> taken = new HashSet<>();
         while (cluster.mayFailOver()) {
@@ -131,9 +136,13 @@ final class Failover {
             taken.add(step.getClass());
             log.step(step, view, reports);
             take(step);
+            if (overtaken) {
+                return Reply.failed(
+                        -1, "another failover has run meanwhile; see pgwatchdog status");
+            }
             if (isFirst && step instanceof Succession.Step.Demote) {
                 // A shutdown lasts as long as it makes progress.
-                start = System.nanoTime();
+                start = Scheduler.now();
             }
         }
         return Reply.failed(-1, "no standby was promoted: this node is not the leader");
@@ -142,6 +151,15 @@ final class Failover {
     /// Whether the last [#run] has ended only because a server is still replaying WAL or being promoted, and makes progress.
     boolean onlyNeedsTime() {
         return onlyNeedsTime;
+    }
+
+    boolean mayAttach() {
+        return mayAttach;
+    }
+
+    /// Whether the cluster's own failover has run in the middle of this one, which must not be continued then.
+    boolean isOvertaken() {
+        return overtaken;
     }
 
     private boolean awaitsProgress(List<Report> before) {
@@ -224,7 +242,10 @@ final class Failover {
             case Succession.Step.CatchUp(int backend, int source) -> catchUp(backend, source);
             case Succession.Step.Promote(int backend) -> promote(backend);
             case Succession.Step.Attach(int backend) -> {
-                cluster.setAttached(backend, true).ifPresent(why -> obstacle = why);
+                overtaken =
+                        turns.yieldDuring(() ->
+                                cluster.setAttached(backend, true)
+                                        .ifPresent(why -> obstacle = why));
                 lookAgain();
             }
             case Succession.Step.Wait _ -> lookAgain();
@@ -236,7 +257,7 @@ final class Failover {
     }
 
     private void promote(int backend) {
-        long start = System.nanoTime();
+        long start = Scheduler.now();
         Report successor = WalEnd.replayable(Objects.requireNonNull(reports.get(backend)));
         long highest =
                 Math.max(

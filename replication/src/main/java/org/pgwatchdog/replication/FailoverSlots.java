@@ -9,7 +9,7 @@ import org.pgwatchdog.session.SessionException;
 
 /// The part of PostgreSQL's slot synchronization that depends on a server's role. It applies to a server of this host with
 /// PostgreSQL 17 or later, on which the operator has set `sync_replication_slots`. Blocks, with a limit.
-record FailoverSlots(Database database, Sql sql) {
+record FailoverSlots(Database database) {
     /// A value of `synchronized_standby_slots` that names any other slot is the operator's.
     private static final Pattern OURS = Pattern.compile("(pgwatchdog_[0-9]+|[, ])*");
 
@@ -17,21 +17,24 @@ record FailoverSlots(Database database, Sql sql) {
     ///
     /// @param wanted empty for a standby, because some releases of PostgreSQL 17 reject the names of slots that do not exist
     void waitFor(Report own, String wanted) throws StepFailure, IOException, SessionException {
-        if (database.local().isEmpty() || own.server().version() < LogicalSlots.FAILOVER_SINCE) {
+        if (database.installed().isEmpty()
+                || own.server().version() < LogicalSlots.FAILOVER_SINCE) {
             return;
         }
         List<String> row =
-                sql.ask(
+                database.sql()
+                        .ask(
                                 "SELECT current_setting('sync_replication_slots'), current_setting('synchronized_standby_slots')")
                         .getFirst();
         String value = row.getFirst().equals("on") ? wanted : "";
         if (!row.getLast().equals(value) && OURS.matcher(row.getLast()).matches()) {
-            database.server().setSynchronizedStandbySlots(value);
+            database.installedServer().setSynchronizedStandbySlots(value);
         }
     }
 
     /// Drops an unused slot of a standby, so that PostgreSQL can replace it by a copy of the primary's.
     void drop(String name) throws SessionException {
-        sql.ask("SELECT pg_drop_replication_slot(" + Sql.literal(name) + ")", Database.WRITE);
+        database.sql()
+                .ask("SELECT pg_drop_replication_slot(" + Sql.literal(name) + ")", Database.WRITE);
     }
 }

@@ -6,14 +6,14 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.pgwatchdog.replication.rules.Report;
-import org.pgwatchdog.replication.rules.Slots;
+import org.pgwatchdog.replication.session.SlotSession;
 import org.pgwatchdog.replication.slots.SlotChange;
 import org.pgwatchdog.replication.slots.SlotState;
 import org.pgwatchdog.replication.slots.WalDisk;
 import org.pgwatchdog.session.SessionException;
 
 /// Reads and changes the physical replication slots of one server, in PostgreSQL 12 to 18. Blocks, with a limit. Thread-safe.
-final class PhysicalSlots {
+record PhysicalSlots(Sql sql) implements SlotSession {
     /// The WAL streamer of `pg_basebackup` is recognized by reporting no flush position. The standby may request its last segment
     /// again.
     private static final String STATE =
@@ -36,14 +36,8 @@ final class PhysicalSlots {
     private static final String RECREATE =
             DROP + ", pg_create_physical_replication_slot(slot_name, true)";
 
-    private final Sql sql;
-    private volatile Set<String> blocked = Set.of();
-
-    PhysicalSlots(Sql sql) {
-        this.sql = sql;
-    }
-
-    SlotState state(Report report, WalDisk disk) throws SessionException {
+    @Override
+    public SlotState state(Report report, WalDisk disk) throws SessionException {
         List<List<String>> rows = sql.ask(STATE);
         Map<String, Long> backedUp = new HashMap<>();
         for (List<String> sender : rows) {
@@ -68,23 +62,14 @@ final class PhysicalSlots {
                 Integer.parseInt(row.get(3)));
     }
 
-    /// Gives a standby a valid slot.
-    void admit(int standby) throws StepFailure, SessionException {
-        String name = Slots.of(standby);
-        if (blocked.contains(name)) {
-            throw StepFailure.of("the primary is removing WAL, because its disk is nearly full");
-        }
+    @Override
+    public void ensureValid(String name) throws SessionException {
         boolean _ = call(DROP, name, "NOT active AND to_jsonb(s) ->> 'wal_status' = 'lost'");
         create(List.of(name));
     }
 
-    /// Sets the slots that [#admit] refuses. A standby that connects would move its new slot back to the WAL that is to be removed.
-    void block(Set<String> names) {
-        blocked = Set.copyOf(names);
-    }
-
-    /// Creates those of these slots that do not exist.
-    void create(List<String> names) throws SessionException {
+    @Override
+    public void create(List<String> names) throws SessionException {
         sql.ask(
                 "SELECT pg_create_physical_replication_slot(name, true) FROM unnest(ARRAY["
                         + names.stream().map(Sql::literal).collect(Collectors.joining(", "))
@@ -92,15 +77,13 @@ final class PhysicalSlots {
                 Database.WRITE);
     }
 
-    /// Drops a slot unless it is in use.
-    void drop(String name) throws SessionException {
+    @Override
+    public void drop(String name) throws SessionException {
         boolean _ = call(DROP, name, "NOT active");
     }
 
-    /// Makes a change, unless the slot has come into use or the server's role has changed since this report.
-    ///
-    /// @return whether the change was made
-    boolean apply(SlotChange change, Report basis) throws SessionException {
+    @Override
+    public boolean apply(SlotChange change, Report basis) throws SessionException {
         String name = change.slot();
         String unused = "NOT active AND pg_is_in_recovery() = " + basis.is(Report.State.STANDBY);
         return switch (change.action()) {

@@ -1,6 +1,9 @@
 package org.pgwatchdog.replication;
 
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import org.pgwatchdog.command.scheduling.Scheduler;
 import org.pgwatchdog.command.time.Waits;
 
 /// Waiting in small steps.
@@ -18,8 +21,19 @@ final class Polling {
         return Waits.until(limit, passed -> PAUSE.plus(passed.dividedBy(20)), condition);
     }
 
-    /// @param start by [System#nanoTime]
+    /// Waits until the future has a result or has failed.
+    ///
+    /// @return whether it has; false also if this thread is interrupted
+    static boolean completes(CompletableFuture<?> future, Duration limit) {
+        try {
+            return Waits.answer(future.thenApply(_ -> true), limit).isPresent();
+        } catch (ExecutionException _) {
+            return true;
+        }
+    }
+
+    /// @param start by [Scheduler#now]
     static Duration since(long start) {
-        return Duration.ofNanos(System.nanoTime() - start);
+        return Duration.ofNanos(Scheduler.now() - start);
     }
 }

@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import org.pgwatchdog.command.scheduling.Scheduler;
 import org.pgwatchdog.command.time.Waits;
 import org.pgwatchdog.database.WalPosition;
 import org.pgwatchdog.replication.epoch.Terms;
@@ -14,6 +15,7 @@ import org.pgwatchdog.replication.rules.Details.Flag;
 import org.pgwatchdog.replication.rules.FailoverLimits;
 import org.pgwatchdog.replication.rules.Report;
 import org.pgwatchdog.replication.rules.Slots;
+import org.pgwatchdog.replication.session.ServerSession;
 import org.pgwatchdog.session.SessionException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -37,27 +39,21 @@ final class Promoter {
     private final ReplicationPlan plan;
     private final FailoverLimits limits;
     private final Database database;
-    private final Sql sql;
-    private final StatusQueries questions;
+
+    private final ServerSession session;
     private final int backend;
     private volatile boolean promoting;
-    private volatile long promotingSince = System.nanoTime() - PROMOTION_FORGOTTEN.toNanos();
+    private volatile long promotingSince = Scheduler.now() - PROMOTION_FORGOTTEN.toNanos();
 
     /// Whether the server was restarted because its `restore_command` hung, and has not streamed since.
     private volatile boolean archiveHangs;
 
-    Promoter(
-            ReplicationPlan plan,
-            FailoverLimits limits,
-            Database database,
-            Sql sql,
-            StatusQueries questions) {
+    Promoter(ReplicationPlan plan, FailoverLimits limits, Database database) {
         this.limits = limits;
         this.plan = plan;
         this.database = database;
-        this.sql = sql;
-        this.questions = questions;
-        this.backend = questions.backend();
+        this.session = database.session();
+        this.backend = session.backend();
     }
 
     /// Takes a report with its measurements, and gives it the state `PROMOTING` while a promotion is under way.
@@ -83,7 +79,7 @@ final class Promoter {
     private Report noteProgress(Report report) {
         Replay replay = report.details().measurements().replay();
         if (replay.pending() && replay.idleMillis() == 0 && !report.receiver().streams()) {
-            promotingSince = System.nanoTime();
+            promotingSince = Scheduler.now();
         }
         return report;
     }
@@ -114,7 +110,7 @@ final class Promoter {
                 && before.has(Flag.ISOLATED)
                 && !before.has(Flag.RECOVERY_TARGET)) {
             promoteWithoutSql(before, terms, lastCheck);
-        } else if (isPromoting() || questions.isPrimary()) {
+        } else if (isPromoting() || session.isPrimary()) {
             // A promotion that something else has begun must be verified like any other.
             lastCheck.make();
         } else {
@@ -131,7 +127,7 @@ final class Promoter {
             if (database.local().isPresent()) {
                 reserveTimelines(before.timeline(), highestTimeline);
             }
-            promotingSince = System.nanoTime();
+            promotingSince = Scheduler.now();
             promoting = true;
             try {
                 // Before the first checkpoint as a primary, which removes the log that the old one
@@ -153,13 +149,13 @@ final class Promoter {
                         e.getMessage());
             }
             try {
-                sql.ask("SELECT pg_promote(false)", Database.WRITE);
+                session.promote();
             } catch (SessionException e) {
                 promoting = !e.isStatementError();
                 throw e;
             }
         }
-        if (!Polling.until(PROMOTION, questions::isPrimary)) {
+        if (!Polling.until(PROMOTION, session::isPrimary)) {
             throw StepFailure.of("backend " + backend + " is still being promoted");
         }
         promoting = false;
@@ -175,7 +171,7 @@ final class Promoter {
         requireAsChosen(before, terms);
         requireIntactWal(before, replayGoal(before, terms));
         lastCheck.make();
-        promotingSince = System.nanoTime();
+        promotingSince = Scheduler.now();
         promoting = true;
         database.server().restoreArchiveAccess();
         database.server().promote(PROMOTION);
@@ -222,13 +218,13 @@ final class Promoter {
         if (before.has(Flag.NEEDS_RESTART) || before.has(Flag.RECOVERY_TARGET)) {
             database.restart(before);
         } else if (before.has(Flag.REPLAY_PAUSED)) {
-            sql.ask("SELECT pg_wal_replay_resume()");
+            session.resumeReplay();
         }
         boolean delayed = before.has(Flag.DELAYED);
         Waits.Condition<SessionException> isReady =
-                () -> questions.hasReplayed(goal) || (delayed && questions.delaysReplay());
+                () -> session.hasReplayed(goal) || (delayed && session.delaysReplay());
         if (!Polling.until(QUERY_GRACE, isReady)) {
-            database.terminateQueries();
+            session.terminateQueries();
             if (!Polling.until(REPLAY, isReady)) {
                 throw StepFailure.of("backend " + backend + " is still replaying its WAL");
             }
@@ -241,7 +237,7 @@ final class Promoter {
     /// With an archive, PostgreSQL finds the numbers in use there, and a number that is missing in the archive would hide all
     /// later timelines from a restore.
     private void reserveTimelines(long own, long highest) throws StepFailure, SessionException {
-        if (highest > own && sql.ask("SHOW archive_mode").getFirst().getFirst().equals("off")) {
+        if (highest > own && session.setting("archive_mode").equals("off")) {
             try {
                 database.server().reserveTimelines(own, highest);
             } catch (IOException e) {

@@ -6,8 +6,8 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
-import org.pgwatchdog.database.LocalServer;
 import org.pgwatchdog.database.WalPosition;
+import org.pgwatchdog.database.control.ServerControl;
 import org.pgwatchdog.replication.epoch.Epoch;
 import org.pgwatchdog.replication.report.OwnPromotion;
 import org.pgwatchdog.replication.rules.Details.Flag;
@@ -24,13 +24,13 @@ final class PromotionNote {
     private static final Pattern FORM =
             Pattern.compile(TEXT.replaceAll("%[1-4]\\$s", "([0-9]{1,18})"));
 
-    private final Optional<LocalServer> local;
+    private final Optional<ServerControl> local;
     private volatile @Nullable OwnPromotion current;
 
     /// Reads the file.
     ///
     /// @param local empty if the server is on another host, in which case nothing is kept
-    PromotionNote(Optional<LocalServer> local) {
+    PromotionNote(Optional<ServerControl> local) {
         this.local = local;
         try {
             Matcher form = FORM.matcher(local.isPresent() ? local.get().promotionNote() : "");

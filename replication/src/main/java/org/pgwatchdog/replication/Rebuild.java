@@ -8,10 +8,10 @@ import java.util.concurrent.Future;
 import java.util.stream.Collectors;
 import org.pgwatchdog.database.DataDirectory;
 import org.pgwatchdog.database.DivergedWal;
-import org.pgwatchdog.database.LocalServer;
 import org.pgwatchdog.database.StoredWal;
 import org.pgwatchdog.database.Upstream;
 import org.pgwatchdog.database.WalPosition;
+import org.pgwatchdog.database.control.ServerControl;
 import org.pgwatchdog.database.rebuild.NoSpaceException;
 import org.pgwatchdog.database.rebuild.ProgramContinues;
 import org.pgwatchdog.database.rebuild.RebuildMethod;
@@ -57,7 +57,7 @@ final class Rebuild {
 
     void run(StandbyActions.Basis basis, RebuildRequest request) throws StepFailure {
         int primary = basis.primary().backend();
-        LocalServer server = database.server();
+        ServerControl server = database.server();
         if (server.diskHangs()) {
             throw failure(
                     "the rebuild failed, and the data directory is unchanged: the disk does not answer",
@@ -94,14 +94,14 @@ final class Rebuild {
 
     /// Completes the rebuild that an earlier process has begun.
     void resume() throws StepFailure {
-        LocalServer server = database.server();
+        ServerControl server = database.server();
         repairs.tell(false, "was being rebuilt when pgwatchdog ended: resuming");
         var supervision = new Supervision(server, Optional.empty(), PRIMARY_WAIT_AFTER_START);
         rebuild(server, () -> server.rebuild().resume(supervision));
     }
 
     /// A failed backup is removed last and without the lock, because a failover must not wait for that.
-    private void rebuild(LocalServer server, Work work) throws StepFailure {
+    private void rebuild(ServerControl server, Work work) throws StepFailure {
         try {
             database.change(() -> replaceAndStart(server, work));
         } finally {
@@ -110,7 +110,7 @@ final class Rebuild {
         }
     }
 
-    private void replaceAndStart(LocalServer server, Work work)
+    private void replaceAndStart(ServerControl server, Work work)
             throws StepFailure, SessionException {
         boolean wasRunning = server.runs();
         try {
@@ -142,7 +142,7 @@ final class Rebuild {
                                         ", ", "; its old files are in ", " until you remove them"));
     }
 
-    private StepFailure failure(LocalServer server, IOException e) {
+    private StepFailure failure(ServerControl server, IOException e) {
         String reason = StepFailure.reason(e);
         if (server.isHalfReplaced()) {
             return failure(
@@ -171,12 +171,12 @@ final class Rebuild {
 
     /// The cluster's part in one rebuild. A refusal is passed on as the cause of an [IOException].
     private final class Supervision implements ServerRebuild.Supervision {
-        private final LocalServer server;
+        private final ServerControl server;
         private final Optional<DiscardPrecautions> precautions;
         private final Duration primaryWait;
 
         Supervision(
-                LocalServer server,
+                ServerControl server,
                 Optional<DiscardPrecautions> precautions,
                 Duration primaryWait) {
             this.server = server;

@@ -5,16 +5,13 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.ThreadLocalRandom;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
+import org.pgwatchdog.command.scheduling.Scheduler;
 import org.pgwatchdog.command.time.Task;
 import org.pgwatchdog.command.time.TimeLimit;
 import org.pgwatchdog.command.time.Waits;
@@ -219,7 +216,7 @@ final class RecordStore {
             var ballot =
                     new RecordCopy.Ballot(
                             highestRound.incrementAndGet(),
-                            ThreadLocalRandom.current().nextInt(Integer.MAX_VALUE));
+                            Scheduler.current().random(Integer.MAX_VALUE));
             Optional<FullCopy> latest =
                     FullCopy.latest(
                             granted(
@@ -237,7 +234,7 @@ final class RecordStore {
                 }
             }
             boolean overtaken = highestRound.get() > ballot.round();
-            long backoff = ThreadLocalRandom.current().nextInt(BACKOFF_MILLIS_MAX);
+            long backoff = Scheduler.current().random(BACKOFF_MILLIS_MAX);
             if (!overtaken || !Waits.sleep(Duration.ofMillis(backoff))) {
                 break;
             }
@@ -288,22 +285,21 @@ final class RecordStore {
     /// Collects answers until the condition holds, all members have answered or failed, or the time is over.
     private static List<FullCopy> collect(
             List<CompletableFuture<FullCopy>> replies, Predicate<List<FullCopy>> done) {
-        BlockingQueue<Optional<FullCopy>> arrived = new LinkedBlockingQueue<>();
-        for (CompletableFuture<FullCopy> reply : replies) {
-            var _ = reply.whenComplete((copy, _) -> arrived.add(Optional.ofNullable(copy)));
-        }
+        List<CompletableFuture<FullCopy>> open = new ArrayList<>(replies);
         List<FullCopy> answers = new ArrayList<>();
-        long end = System.nanoTime() + LIMIT.toNanos();
-        try {
-            for (int open = replies.size(); open > 0; open--) {
-                var next = arrived.poll(end - System.nanoTime(), TimeUnit.NANOSECONDS);
-                if (next == null
-                        || (next.isPresent() && answers.add(next.get()) && done.test(answers))) {
-                    break;
-                }
+        var time = new TimeLimit(LIMIT);
+        while (!open.isEmpty()
+                && Polling.completes(
+                        CompletableFuture.anyOf(open.toArray(CompletableFuture<?>[]::new)),
+                        time.remaining())) {
+            var next =
+                    open.remove(
+                            open.stream().map(CompletableFuture::isDone).toList().indexOf(true));
+            if (!next.isCompletedExceptionally()
+                    && answers.add(next.join())
+                    && done.test(answers)) {
+                break;
             }
-        } catch (InterruptedException _) {
-            Thread.currentThread().interrupt();
         }
         return answers;
     }

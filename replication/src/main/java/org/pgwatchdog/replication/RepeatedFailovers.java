@@ -1,6 +1,7 @@
 package org.pgwatchdog.replication;
 
 import java.util.Optional;
+import org.pgwatchdog.command.scheduling.Scheduler;
 import org.pgwatchdog.command.time.Task;
 import org.pgwatchdog.replication.rules.FailoverPace;
 import org.pgwatchdog.replication.rules.Report;
@@ -10,7 +11,7 @@ import org.pgwatchdog.replication.rules.Trouble;
 /// Thread-safe; never blocks.
 final class RepeatedFailovers {
     private final FailoverPace pace = new FailoverPace();
-    private final long started = System.nanoTime();
+    private final long started = Scheduler.now();
     private final ReplicationPlan plan;
     private final Databases databases;
 

@@ -5,6 +5,7 @@ import java.util.Optional;
 import java.util.concurrent.locks.ReentrantLock;
 import org.pgwatchdog.command.progress.LongStep;
 import org.pgwatchdog.command.progress.StepProgress;
+import org.pgwatchdog.command.scheduling.Scheduler;
 import org.pgwatchdog.command.time.TimeLimit;
 import org.pgwatchdog.database.LocalServer;
 import org.pgwatchdog.replication.report.Measurements;
@@ -25,7 +26,7 @@ final class ReplayMonitor {
     private static final long BACKLOG_MIN = 1 << 20;
 
     private final Optional<StartupProbe> startup;
-    private final long created = System.nanoTime();
+    private final long created = Scheduler.now();
 
     /// Guards the fields that are not volatile. No report waits for it, because a sample may read a disk that hangs.
     private final ReentrantLock sampling = new ReentrantLock();

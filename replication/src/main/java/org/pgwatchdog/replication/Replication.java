@@ -8,18 +8,20 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.IntPredicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.pgwatchdog.command.scheduling.Scheduler;
 import org.pgwatchdog.command.time.PeriodicWatch;
 import org.pgwatchdog.command.time.TimeLimit;
 import org.pgwatchdog.database.LocalServer;
+import org.pgwatchdog.database.control.ServerControl;
 import org.pgwatchdog.replication.epoch.Terms;
+import org.pgwatchdog.replication.report.Outage;
 import org.pgwatchdog.replication.rules.ClusterRecord;
 import org.pgwatchdog.replication.rules.ClusterView;
+import org.pgwatchdog.replication.rules.Details;
 import org.pgwatchdog.replication.rules.Evidence;
 import org.pgwatchdog.replication.rules.FailoverLimits;
 import org.pgwatchdog.replication.rules.Forecast;
@@ -29,6 +31,7 @@ import org.pgwatchdog.replication.rules.Report;
 import org.pgwatchdog.replication.rules.Rollback;
 import org.pgwatchdog.replication.rules.Succession;
 import org.pgwatchdog.replication.rules.SynchronousMode;
+import org.pgwatchdog.replication.session.Connector;
 
 /// Replication as one node manages it. Thread-safe; all but [#start] and [#changed] block, with a limit.
 public final class Replication implements AutoCloseable {
@@ -73,7 +76,7 @@ public final class Replication implements AutoCloseable {
     private final SlowServers slowServers;
     private final LagSample lagSample;
     private final List<CrashRecoveryWatch> crashRecoveries;
-    private final ReentrantLock replacing = new ReentrantLock(true);
+    private final FailoverTurns turns = new FailoverTurns();
     private final AtomicBoolean switching = new AtomicBoolean();
 
     /// The standby that the current switchover has promoted; negative if there is none. If it fails while the switchover waits
@@ -93,6 +96,7 @@ public final class Replication implements AutoCloseable {
     private volatile List<Report.State> states = List.of();
     private long statesSince;
     private boolean rehearsed;
+    private TimeLimit untilWitnessRead = new TimeLimit(Duration.ZERO);
 
     /// What has been tried so far to fill the present vacancy.
     private @Nullable Failover filling;
@@ -108,16 +112,28 @@ public final class Replication implements AutoCloseable {
             FailoverLimits limits,
             Map<Integer, LocalServer> servers,
             Cluster cluster) {
+        this(plan, limits, servers, new SqlConnector(plan, servers), cluster);
+    }
+
+    /// The same with servers that may be simulated. Only for pgwatchdog's own modules.
+    @SuppressWarnings("exports")
+    public Replication(
+            ReplicationPlan plan,
+            FailoverLimits limits,
+            Map<Integer, ? extends ServerControl> servers,
+            Connector connector,
+            Cluster cluster) {
         this.plan = plan;
         this.cluster = cluster;
         this.limits = limits;
-        this.databases = new Databases(plan, limits, servers, cluster);
+        this.databases = new Databases(plan, limits, servers, connector, cluster);
         this.progress = new SwitchoverProgress(cluster);
         this.drain = new HostDrain(cluster, switching::get, progress);
         this.slowServers = new SlowServers(plan, databases, cluster);
         this.lagSample = new LagSample(databases::look);
         this.crashRecoveries =
                 databases.local().stream()
+                        .filter(one -> one.installed().isPresent())
                         .map(one ->
                                 new CrashRecoveryWatch(
                                         one, databases, cluster, () -> crashRecoveryTimeout))
@@ -188,14 +204,10 @@ public final class Replication implements AutoCloseable {
     /// The one of these standbys that has the highest LSN; negative if none answers at once. This is only a preference:
     /// [Succession] compares the timelines.
     public int furthest(List<Integer> standbys) {
-        return standbys.stream().map(databases::postLook).toList().stream()
-                .map(reply ->
-                        reply.completeOnTimeout(
-                                        Reply.failed(-1, "no answer"),
-                                        STATUS.toMillis(),
-                                        TimeUnit.MILLISECONDS)
-                                .join()
-                                .report())
+        return Databases.awaitAll(databases.postAll(Order.Kind.LOOK, standbys, -1), STATUS)
+                .values()
+                .stream()
+                .map(Reply::report)
                 .filter(Report::answers)
                 .max(
                         Comparator.comparingLong((Report one) -> one.position().offset())
@@ -243,7 +255,7 @@ public final class Replication implements AutoCloseable {
 
     private Failover failover(int old, int successor, boolean forced, boolean mayAttach) {
         Succession.Wish wish = new Succession.Wish(old, successor, forced, databases.lastPrimary());
-        return new Failover(plan, limits, databases, cluster, wish, mayAttach);
+        return new Failover(plan, limits, databases, cluster, turns, wish, mayAttach);
     }
 
     /// Another request can take its turn between two attempts.
@@ -256,24 +268,26 @@ public final class Replication implements AutoCloseable {
     }
 
     private Reply run(Failover failover, int old, Duration limit) {
-        replacing.lock();
-        try {
-            Report former = databases.lastPrimary();
-            Reply reply = failover.run(limit);
-            lost = reply.succeeded() ? -1 : old;
-            vacancy = reply.failure().toString();
-            if (reply.succeeded()) {
-                cluster.promoted(reply.report().backend());
-                slowServers.replaced(old);
-                if (!former.details().logicalSlots().isEmpty()) {
-                    LogicalSlots.lost(databases.look(reply.report().backend()), former)
-                            .ifPresent(text -> cluster.tell(true, text));
-                }
-            }
+        return turns.take(failover.mayAttach(), () -> runInTurn(failover, old, limit));
+    }
+
+    private Reply runInTurn(Failover failover, int old, Duration limit) {
+        Report former = databases.lastPrimary();
+        Reply reply = failover.run(limit);
+        if (failover.isOvertaken()) {
             return reply;
-        } finally {
-            replacing.unlock();
         }
+        lost = reply.succeeded() ? -1 : old;
+        vacancy = reply.failure().toString();
+        if (reply.succeeded()) {
+            cluster.promoted(reply.report().backend());
+            slowServers.replaced(old);
+            if (!former.details().logicalSlots().isEmpty()) {
+                LogicalSlots.lost(databases.look(reply.report().backend()), former)
+                        .ifPresent(text -> cluster.tell(true, text));
+            }
+        }
+        return reply;
     }
 
     /// Carries out an operator's order, or has the node do so that it is for.
@@ -399,6 +413,9 @@ public final class Replication implements AutoCloseable {
         databases.records().sampleBound();
         cluster.recordApplies(databases.records().local().isInUse() && !cluster.isInMaintenance());
         ClusterView view = cluster.view();
+        if (!view.inTouch() && promotesByRecord() && !cluster.isInMaintenance()) {
+            cluster.overruleWitnessIf(this::areCommitsLocal);
+        }
         watchSwitchover(view.primary());
         if (!isVacant(view)) {
             states = List.of();
@@ -413,7 +430,7 @@ public final class Replication implements AutoCloseable {
 
     /// For a switchover that `pcp_promote_node` has requested, the report comes from [#isVacant].
     private void watchSwitchover(int primary) {
-        if (replacing.isLocked()) {
+        if (turns.isTaken()) {
             progress.notePromotion();
         } else if (primary >= 0 && cluster.leads()) {
             if (switching.get()) {
@@ -421,6 +438,28 @@ public final class Replication implements AutoCloseable {
             }
             databases.recent(primary, STALE).ifPresent(progress::observe);
         }
+    }
+
+    /// Whether the cluster record shows that the servers of this host have every acknowledged commit. The witness store is read at most
+    /// once in each period.
+    private boolean areCommitsLocal() {
+        if (!untilWitnessRead.spent()) {
+            return false;
+        }
+        untilWitnessRead = new TimeLimit(WATCH);
+        ClusterRecord record = databases.records().read();
+        long elsewhere = record.standbys().stream().filter(id -> !databases.isHere(id)).count();
+        boolean allCommitsWait =
+                databases.local().stream()
+                        .map(Database::lastReport)
+                        .allMatch(own ->
+                                own.backend() >= 0
+                                        && !own.is(Report.State.STARTING)
+                                        && !own.has(Details.Flag.COMMITS_LOCALLY));
+        return databases.isHere(record.primary())
+                || (allCommitsWait
+                        && !record.standbys().isEmpty()
+                        && elsewhere < record.confirmations());
     }
 
     private boolean promotesByRecord() {
@@ -458,20 +497,22 @@ public final class Replication implements AutoCloseable {
             vacancy = "";
             return false;
         }
-        if (replacing.isLocked() || switching.get()) {
+        if (turns.isTaken() || switching.get()) {
             return false;
         }
-        Report.State primary =
-                view.primary() < 0 ? Report.State.STANDBY : databases.look(view.primary()).state();
-        if (primary == Report.State.PRIMARY) {
+        Report primary =
+                view.primary() < 0
+                        ? Report.of(-1, Report.State.STANDBY)
+                        : databases.look(view.primary());
+        if (primary.is(Report.State.PRIMARY)) {
             lost = -1;
             vacancy = "";
         }
         boolean isLostAlone =
-                primary == Report.State.UNKNOWN
+                Outage.isLasting(primary)
                         && view.attached().size() == 1
                         && databases.records().local().isInUse();
-        return (primary == Report.State.STANDBY || isLostAlone)
+        return (Outage.needsPromotion(primary) || isLostAlone)
                 && (!view.paused() || promotesByRecord() || cluster.isInMaintenance());
     }
 
@@ -491,7 +532,7 @@ public final class Replication implements AutoCloseable {
                         .toList();
         if (!now.equals(states)) {
             states = now;
-            statesSince = System.nanoTime();
+            statesSince = Scheduler.now();
         }
         // The wait is for a server that is still starting, or for a failover that is about to
         // begin. Neither can be expected from a missing host. Without a primary, its backend is
@@ -524,6 +565,10 @@ public final class Replication implements AutoCloseable {
                         && plan.backends().stream()
                                 .allMatch(id -> view.isAttached(id) || isMissing(id));
         Reply reply = run(hurries ? failover.inAHurry() : failover, lost, WATCH);
+        if (failover.isOvertaken()) {
+            filling = null;
+            return;
+        }
         filling = reply.succeeded() ? null : failover;
         pause = failover.onlyNeedsTime() ? WATCH_CLOSELY : pause;
         if (reply.succeeded() || !vacancy.equals(before)) {
@@ -620,7 +665,7 @@ public final class Replication implements AutoCloseable {
                 .map(one ->
                         new ServerConfigurator(
                                 one.member().backend(),
-                                one.local().orElseThrow(),
+                                one.installed().orElseThrow(),
                                 logins,
                                 one::change))
                 .toList();
@@ -660,12 +705,11 @@ public final class Replication implements AutoCloseable {
     }
 
     private void refresh(Stream<Integer> backends, Duration limit) {
-        var _ =
-                CompletableFuture.allOf(
-                                backends.map(this::lookOnce).toArray(CompletableFuture<?>[]::new))
-                        .completeOnTimeout(null, limit.toMillis(), TimeUnit.MILLISECONDS)
-                        .exceptionally(_ -> null)
-                        .join();
+        boolean _ =
+                Polling.completes(
+                        CompletableFuture.allOf(
+                                backends.map(this::lookOnce).toArray(CompletableFuture<?>[]::new)),
+                        limit);
     }
 
     private Report latest(int backend) {

@@ -44,8 +44,10 @@ record Restarts(Databases databases, Cluster cluster) {
                 boolean pending = row.getLast().equals("t");
                 String value =
                         name.equals("server_version")
-                                ? database.server().installedVersion()
-                                : pending ? database.server().configuredValue(name) : row.get(1);
+                                ? database.installedServer().installedVersion()
+                                : pending
+                                        ? database.installedServer().configuredValue(name)
+                                        : row.get(1);
                 values.put(name, value);
                 if (!value.equals(row.get(1))) {
                     changes.add(name);
@@ -77,7 +79,7 @@ record Restarts(Databases databases, Cluster cluster) {
 
     /// The files may have been edited by hand, or a slot may have been created since `database set` checked them.
     private static void requireStartable(Database database) throws StepFailure {
-        Optional<String> error = database.server().startupError();
+        Optional<String> error = database.installedServer().startupError();
         if (error.isPresent()) {
             throw StepFailure.of("PostgreSQL would not start again: " + error.get());
         }
@@ -110,13 +112,13 @@ record Restarts(Databases databases, Cluster cluster) {
     private static Reply restartPrimary(Database database) {
         int backend = database.member().backend();
         try {
-            database.change(() -> database.server().restartAsPrimary());
+            database.change(() -> database.installedServer().restartAsPrimary());
             // The state of a primary is unknown until it accepts connections.
             boolean _ = Polling.until(RETURN, () -> !database.report().is(Report.State.UNKNOWN));
             if (!database.report().is(Report.State.PRIMARY)) {
                 throw StepFailure.of("it has not started as the primary; see pgwatchdog status");
             }
-            database.change(() -> database.server().tidyAfterStart());
+            database.change(() -> database.installedServer().tidyAfterStart());
             return Reply.done(backend, "");
         } catch (StepFailure e) {
             return Reply.failed(backend, e.trouble());
@@ -145,8 +147,8 @@ record Restarts(Databases databases, Cluster cluster) {
                 if (database.failoverOrders() != failoverOrders) {
                     throw StepFailure.of("a failover has begun");
                 }
-                database.server().stop();
-                database.server().start(false);
+                database.installedServer().stop();
+                database.installedServer().start(false);
             });
         } finally {
             database.setLeaving(false);

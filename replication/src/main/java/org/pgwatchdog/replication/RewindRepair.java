@@ -2,10 +2,10 @@ package org.pgwatchdog.replication;
 
 import java.io.IOException;
 import org.pgwatchdog.database.DivergedWal;
-import org.pgwatchdog.database.LocalServer;
 import org.pgwatchdog.database.RewindRefusal;
-import org.pgwatchdog.database.Rewinder;
 import org.pgwatchdog.database.Upstream;
+import org.pgwatchdog.database.control.ServerControl;
+import org.pgwatchdog.database.control.ServerRewind;
 import org.pgwatchdog.database.rebuild.ProgramContinues;
 import org.pgwatchdog.replication.StandbyActions.Basis;
 import org.pgwatchdog.replication.rules.Trouble;
@@ -63,11 +63,11 @@ final class RewindRepair {
 
     /// Completes the step that an earlier process has begun. If it was only a preparation, the rewind is decided on again.
     void resume() throws StepFailure {
-        LocalServer server = database.server();
+        ServerControl server = database.server();
         String password = database.upstream(backend, "").password();
         database.change(() -> {
             try {
-                if (new Rewinder(server).resume(password)) {
+                if (server.rewinder().resume(password)) {
                     database.promotion().clear();
                     repairs.start(false);
                     repairs.tell(false, "is rewound");
@@ -79,7 +79,7 @@ final class RewindRepair {
         });
     }
 
-    private void reportIfUnusable(LocalServer server, IOException e) {
+    private void reportIfUnusable(ServerControl server, IOException e) {
         if (server.isHalfRewound() && !server.hasPendingRewind()) {
             repairs.tell(true, "is unusable: " + e.getMessage());
         }
@@ -87,8 +87,8 @@ final class RewindRepair {
 
     private void stopAndRewind(Basis basis, Upstream source, Upstream upstream)
             throws StepFailure, ProgramContinues {
-        LocalServer server = database.server();
-        Rewinder rewinder = new Rewinder(server);
+        ServerControl server = database.server();
+        ServerRewind rewinder = server.rewinder();
         try {
             server.stop();
             DivergedWal kept =

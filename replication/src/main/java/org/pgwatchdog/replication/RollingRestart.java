@@ -12,6 +12,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.pgwatchdog.command.progress.LongStep;
+import org.pgwatchdog.command.scheduling.Scheduler;
 import org.pgwatchdog.command.time.Waits;
 import org.pgwatchdog.replication.planned.CatchUp;
 import org.pgwatchdog.replication.planned.Preparation;
@@ -83,7 +84,7 @@ public final class RollingRestart {
             return;
         }
         for (Report first : reports) {
-            var catchUp = new CatchUp(System::nanoTime);
+            var catchUp = new CatchUp(Scheduler::now);
             Report standby = first;
             while (CatchUp.isExpected(standby)
                     && !standby.streamsFrom(primary)
@@ -251,7 +252,7 @@ public final class RollingRestart {
     /// Waits until a standby has replayed what the primary has written so far, and its node has attached it.
     private void awaitStandby(int backend, int primary) throws StepFailure {
         long goal = look(primary).report().position().offset();
-        var catchUp = new CatchUp(System::nanoTime);
+        var catchUp = new CatchUp(Scheduler::now);
         Report report;
         do {
             Reply reply = look(backend);

@@ -74,7 +74,7 @@ public final class ServerReadiness {
     ServerReadiness(ReplicationPlan plan, Database database) {
         this.plan = plan;
         this.database = database;
-        this.server = database.local().orElseThrow();
+        this.server = database.installed().orElseThrow();
         this.session = PrimaryComparison.source(database.sql());
         this.backend = database.member().backend();
     }

@@ -7,12 +7,14 @@ import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
+import org.pgwatchdog.command.scheduling.Scheduler;
 import org.pgwatchdog.command.time.TimeLimit;
 import org.pgwatchdog.replication.rules.ClusterView;
 import org.pgwatchdog.replication.rules.Details;
 import org.pgwatchdog.replication.rules.Report;
 import org.pgwatchdog.replication.rules.Slots;
 import org.pgwatchdog.replication.rules.Trouble;
+import org.pgwatchdog.replication.session.SlotSession;
 import org.pgwatchdog.replication.slots.ManagedSlots;
 import org.pgwatchdog.replication.slots.PrimarySlots;
 import org.pgwatchdog.replication.slots.SlotChange;
@@ -37,7 +39,7 @@ final class SlotKeeper {
     private final Cluster cluster;
     private final Supplier<WalDisk> disk;
     private final int backend;
-    private final long started = System.nanoTime();
+    private final long started = Scheduler.now();
     private volatile List<Trouble> warnings = List.of();
     private @Nullable PrimarySlots asPrimary;
     private Object lastSeen = "";
@@ -163,8 +165,8 @@ final class SlotKeeper {
     /// Stops as soon as a failover needs the server, so that the failover waits for one statement at most.
     private void apply(List<SlotChange> changes, Report own, long failoverOrders)
             throws SessionException {
-        PhysicalSlots slots = database.slots();
-        slots.block(
+        SlotSession slots = database.slots();
+        database.blockSlots(
                 changes.stream()
                         .filter(change -> change.action() == Action.EVICT)
                         .map(SlotChange::slot)
@@ -188,10 +190,10 @@ final class SlotKeeper {
                 }
             }
             if (evicted) {
-                database.checkpoints().write();
+                database.session().checkpoint();
             }
         } finally {
-            slots.block(Set.of());
+            database.blockSlots(Set.of());
         }
     }
 

@@ -42,7 +42,13 @@ final class SlotKeepers implements AutoCloseable {
         }
         for (ReplicationPlan.Member member : plan.members()) {
             if (!databases.isHere(member.backend())) {
-                remote.add(new Database(plan, databases.limits(), member, Optional.empty()));
+                remote.add(
+                        new Database(
+                                plan,
+                                databases.limits(),
+                                member,
+                                Optional.empty(),
+                                databases.connector()));
                 SlotKeeper _ = add(remote.getLast(), databases);
             }
         }
@@ -63,7 +69,7 @@ final class SlotKeepers implements AutoCloseable {
 
     private static WalDisk diskOf(Database database) {
         long size =
-                database.local()
+                database.installed()
                         .map(server ->
                                 server.data().path().resolve("pg_wal").toFile().getTotalSpace())
                         .orElse(0L);

@@ -55,7 +55,9 @@ public final class SlowServers {
                         : confirming.contains(backend);
         try {
             return replicates
-                    && BlockedPort.tryToConnect(plan.member(backend), BlockedPort.CONNECT_PATIENTLY)
+                    && databases
+                            .connector()
+                            .tryPort(plan.member(backend), BlockedPort.CONNECT_PATIENTLY)
                             .isEmpty();
         } catch (StepFailure _) {
             return false;

@@ -28,6 +28,7 @@ final class StandbyActions {
     private final Rebuild rebuild;
     private final RewindRepair rewindRepair;
     private final TimelineSwitch timelineSwitch;
+    private final BackgroundCheckpoint checkpoint;
 
     /// The slot that it had from somebody else. Left there, it would fill the primary's disk.
     private String formerSlot = "";
@@ -49,6 +50,7 @@ final class StandbyActions {
         this.rebuild = new Rebuild(plan, this, database, databases, cluster);
         this.rewindRepair = new RewindRepair(this, database, databases);
         this.timelineSwitch = new TimelineSwitch(database);
+        this.checkpoint = new BackgroundCheckpoint(database.session());
     }
 
     /// @param request how the server is rebuilt, if that is the step
@@ -72,7 +74,7 @@ final class StandbyActions {
                 tell(true, describeRestart(basis.own()));
                 unlessOutdated(basis, () -> database.restart(basis.own()));
             }
-            case CHECKPOINT -> database.checkpoints().continueInBackground();
+            case CHECKPOINT -> checkpoint.proceed();
             case TERMINATE -> terminate();
         }
     }
@@ -298,7 +300,7 @@ final class StandbyActions {
                         tell(
                                 true,
                                 "must stream for the primary to commit: terminating the queries that block its replay");
-                        database.terminateQueries();
+                        database.session().terminateQueries();
                     }
                 });
     }

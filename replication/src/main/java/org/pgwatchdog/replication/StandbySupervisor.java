@@ -6,6 +6,7 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
+import org.pgwatchdog.command.scheduling.Scheduler;
 import org.pgwatchdog.replication.rules.ClusterRecord;
 import org.pgwatchdog.replication.rules.ClusterView;
 import org.pgwatchdog.replication.rules.Details;
@@ -50,7 +51,7 @@ final class StandbySupervisor implements AutoCloseable {
     private final Optional<InheritedWal> inherited;
     private final BooleanSupplier responsible;
     private final Thread thread;
-    private final long started = System.nanoTime();
+    private final long started = Scheduler.now();
     private final AtomicReference<Upkeep.Order> ordered = new AtomicReference<>(Upkeep.Order.NONE);
     private volatile Trouble trouble = Trouble.NONE;
     private volatile boolean busy;
@@ -96,13 +97,13 @@ final class StandbySupervisor implements AutoCloseable {
                         limits);
         upkeep.permanentSlotsAre(plan.slotPolicy().permanent());
         this.repairs = new StandbyActions(plan, database, databases, cluster);
-        this.backlog = database.local().map(ArchiveBacklog::new);
+        this.backlog = database.installed().map(ArchiveBacklog::new);
         this.inherited =
-                database.local()
+                database.installed()
                         .map(server ->
                                 new InheritedWal(server.data(), text -> repairs.tell(false, text)));
         this.busy = repairs.pendingRepair().isPresent();
-        this.thread = Thread.ofPlatform().daemon().name("keeper-" + backend).unstarted(this::run);
+        this.thread = Scheduler.current().newThread("keeper-" + backend, this::run);
     }
 
     void start() {
@@ -121,7 +122,7 @@ final class StandbySupervisor implements AutoCloseable {
 
     /// Has it look now, because something has changed.
     void hurry() {
-        changedAt = System.nanoTime();
+        changedAt = Scheduler.now();
         LockSupport.unpark(thread);
     }
 
@@ -208,9 +209,12 @@ final class StandbySupervisor implements AutoCloseable {
             } catch (RuntimeException fault) { // The next round may go better.
                 LOG.error("managing backend {} failed", backend, fault);
             }
-            LockSupport.parkNanos(
-                    (busy || Polling.since(changedAt).compareTo(ALERT_FOR) < 0 ? ALERT : CALM)
-                            .toNanos());
+            Scheduler.current()
+                    .park(
+                            (busy || Polling.since(changedAt).compareTo(ALERT_FOR) < 0
+                                            ? ALERT
+                                            : CALM)
+                                    .toNanos());
         }
     }
 
@@ -252,7 +256,7 @@ final class StandbySupervisor implements AutoCloseable {
         Object seen = List.of(view, own.state(), own.receiver().source());
         if (!seen.equals(lastSeen)) {
             lastSeen = seen;
-            changedAt = System.nanoTime();
+            changedAt = Scheduler.now();
         }
         repairs.keepFailoverSlots(view, basis);
         if (!maintenance) {
@@ -380,7 +384,7 @@ final class StandbySupervisor implements AutoCloseable {
         closed = true;
         backlog.ifPresent(ArchiveBacklog::close);
         inherited.ifPresent(InheritedWal::close);
-        database.local()
+        database.installed()
                 .ifPresent(server -> {
                     boolean _ =
                             Polling.until(

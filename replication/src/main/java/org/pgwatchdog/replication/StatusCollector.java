@@ -8,19 +8,21 @@ import java.util.Map;
 import java.util.Optional;
 import org.pgwatchdog.database.ControlFile;
 import org.pgwatchdog.database.LocalServer;
+import org.pgwatchdog.database.control.ServerControl;
 import org.pgwatchdog.replication.report.WalEnd;
 import org.pgwatchdog.replication.rules.Details;
 import org.pgwatchdog.replication.rules.Details.Flag;
 import org.pgwatchdog.replication.rules.LogicalSlots;
 import org.pgwatchdog.replication.rules.Report;
 import org.pgwatchdog.replication.rules.Trouble;
+import org.pgwatchdog.replication.session.ServerSession;
 import org.pgwatchdog.session.FailureKind;
 import org.pgwatchdog.session.SessionException;
 
 /// Makes the [Report] of one database: from the server if it answers, else from its files. Thread-safe.
 ///
 /// @param local empty if it is on another host
-record StatusCollector(StatusQueries questions, Optional<LocalServer> local) {
+record StatusCollector(ServerSession session, Optional<ServerControl> local) {
     /// With less, PostgreSQL cannot begin another file of its log.
     private static final long FREE_MIN = 32 << 20;
 
@@ -34,7 +36,7 @@ record StatusCollector(StatusQueries questions, Optional<LocalServer> local) {
     }
 
     private Report withoutWarning() {
-        int backend = questions.backend();
+        int backend = session.backend();
         if (local.isEmpty()) {
             return ask(Report.unknown(backend));
         }
@@ -67,17 +69,18 @@ record StatusCollector(StatusQueries questions, Optional<LocalServer> local) {
         }
     }
 
-    private Report examine(LocalServer server, LocalServer.Condition condition) throws IOException {
+    private Report examine(ServerControl server, LocalServer.Condition condition)
+            throws IOException {
         if (condition.control().isEmpty()) {
             return Report.of(
-                    questions.backend(),
+                    session.backend(),
                     condition.copyOrdered() ? Report.State.AWAITS_COPY : Report.State.EMPTY);
         }
         ControlFile control = condition.control().get();
         Report.State state = stateOf(condition, control, server);
         Report report =
                 new Report(
-                        questions.backend(),
+                        session.backend(),
                         state,
                         control.systemId(),
                         Report.NOWHERE,
@@ -102,7 +105,7 @@ record StatusCollector(StatusQueries questions, Optional<LocalServer> local) {
     }
 
     /// Adds the causes of a stopped replay that SQL does not show.
-    private static Report withLocalCauses(Report report, LocalServer server) throws IOException {
+    private static Report withLocalCauses(Report report, ServerControl server) throws IOException {
         Details details = report.details();
         if (report.has(Flag.REPLAY_PAUSED)) {
             for (Map.Entry<String, Long> limit : server.requiredLimits().entrySet()) {
@@ -168,7 +171,7 @@ record StatusCollector(StatusQueries questions, Optional<LocalServer> local) {
     }
 
     private static Report.State stateOf(
-            LocalServer.Condition condition, ControlFile control, LocalServer server) {
+            LocalServer.Condition condition, ControlFile control, ServerControl server) {
         if (condition.copyOrdered()) {
             return Report.State.AWAITS_COPY;
         }
@@ -190,7 +193,7 @@ record StatusCollector(StatusQueries questions, Optional<LocalServer> local) {
     /// @param otherwise what is known without an answer
     private Report ask(Report otherwise) {
         try {
-            return questions.report();
+            return session.report();
         } catch (SessionException e) {
             if (e.isTimeout()) {
                 return otherwise.with(otherwise.details().with(Flag.QUERY_TIMED_OUT));

@@ -192,10 +192,6 @@ final class StatusQueries {
         this.commits = new CommitSettings(sql);
     }
 
-    int backend() {
-        return backend;
-    }
-
     /// A report in which nothing is from an earlier one.
     Report freshReport() throws SessionException {
         configuration.forget();

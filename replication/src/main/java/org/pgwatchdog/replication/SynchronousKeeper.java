@@ -9,9 +9,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
+import org.pgwatchdog.command.scheduling.Scheduler;
 import org.pgwatchdog.command.time.Task;
 import org.pgwatchdog.command.time.TimeLimit;
-import org.pgwatchdog.database.LocalServer;
+import org.pgwatchdog.database.control.ServerControl;
 import org.pgwatchdog.replication.epoch.FullRecord;
 import org.pgwatchdog.replication.rules.ClusterRecord;
 import org.pgwatchdog.replication.rules.ClusterView;
@@ -43,13 +44,8 @@ final class SynchronousKeeper implements AutoCloseable {
     /// How often the members are asked whether they support epochs, as long as one does not.
     private static final Duration FORMAT_REVIEW = Duration.ofSeconds(5);
 
-    /// Writes a commit record if a commit waits for a standby. The query itself waits neither for the disk nor for a standby.
-    private static final String WRITE_IF_COMMITS_WAIT =
-            "SELECT set_config('synchronous_commit', 'off', true), txid_current()"
-                    + " FROM pg_stat_activity WHERE wait_event = 'SyncRep' LIMIT 1";
-
     private final Database database;
-    private final LocalServer server;
+    private final ServerControl server;
     private final Databases databases;
     private final RecordStore records;
     private final BlockedPort blockedPort;
@@ -60,7 +56,7 @@ final class SynchronousKeeper implements AutoCloseable {
     private final Map<Integer, String> names;
     private final int backend;
     private final Thread thread;
-    private final long started = System.nanoTime();
+    private final long started = Scheduler.now();
 
     /// The reports that the check of the WAL senders has requested, by backend.
     private final Map<Integer, CompletableFuture<Reply>> requested = new TreeMap<>();
@@ -89,7 +85,7 @@ final class SynchronousKeeper implements AutoCloseable {
 
     SynchronousKeeper(
             Database database,
-            LocalServer server,
+            ServerControl server,
             Databases databases,
             Cluster cluster,
             FailoverLimits limits,
@@ -104,9 +100,8 @@ final class SynchronousKeeper implements AutoCloseable {
         this.backend = database.member().backend();
         this.blockedPort = new BlockedPort(databases, backend, names.keySet());
         this.formerPrimary = new FormerPrimary(database, databases, cluster);
-        this.commitWait = new CommitWaitCheck(database.sql());
-        this.thread =
-                Thread.ofPlatform().daemon().name("synchronous-" + backend).unstarted(this::run);
+        this.commitWait = new CommitWaitCheck(database.session());
+        this.thread = Scheduler.current().newThread("synchronous-" + backend, this::run);
     }
 
     void start() {
@@ -115,7 +110,7 @@ final class SynchronousKeeper implements AutoCloseable {
 
     /// Has the rounds follow each other closely for a moment, because the primary may be changing.
     void hurry() {
-        hurriedAt = System.nanoTime();
+        hurriedAt = Scheduler.now();
         LockSupport.unpark(thread);
     }
 
@@ -139,7 +134,7 @@ final class SynchronousKeeper implements AutoCloseable {
                 LOG.error("managing the synchronous standbys of backend {} failed", backend, fault);
             }
             boolean alert = rules == null && Polling.since(hurriedAt).compareTo(CALM) < 0;
-            LockSupport.parkNanos((alert ? BRIEF : pause).toNanos());
+            Scheduler.current().park((alert ? BRIEF : pause).toNanos());
         }
     }
 
@@ -265,13 +260,13 @@ final class SynchronousKeeper implements AutoCloseable {
         boolean changed = !setting.equals(lastSetting);
         lastSetting = setting;
         if (changed && !setting.isEmpty()) {
-            database.sql().ask(WRITE_IF_COMMITS_WAIT);
+            database.session().writeIfCommitsWait();
         }
     }
 
     private void passOnReports() {
         for (Map.Entry<Integer, CompletableFuture<Reply>> entry :
-                Map.copyOf(requested).entrySet()) {
+                new TreeMap<>(requested).entrySet()) {
             if (rules != null && entry.getValue().isDone()) {
                 requested.remove(entry.getKey());
                 rules.senders()
@@ -289,7 +284,7 @@ final class SynchronousKeeper implements AutoCloseable {
         if (view.inTouch()
                 && (!view.equals(refreshedFor)
                         || Polling.since(refreshedAt).compareTo(REFRESH) > 0)) {
-            refreshedAt = System.nanoTime();
+            refreshedAt = Scheduler.now();
             boolean _ = Task.tryRun("cluster-record-refresh", 2, records::read);
         }
         refreshedFor = view;
@@ -401,7 +396,7 @@ final class SynchronousKeeper implements AutoCloseable {
 
     private void checkpoint() {
         try {
-            database.checkpoints().write();
+            database.session().checkpoint();
         } catch (SessionException e) {
             LOG.debug("the checkpoint of backend {} has not finished", backend, e);
         }
@@ -448,7 +443,7 @@ final class SynchronousKeeper implements AutoCloseable {
     @Override
     public void close() {
         closed = true;
-        commitWait.close();
+
         hurry();
     }
 }

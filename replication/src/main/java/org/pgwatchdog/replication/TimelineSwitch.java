@@ -1,12 +1,9 @@
 package org.pgwatchdog.replication;
 
 import java.io.IOException;
-import java.nio.file.Files;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
-import org.pgwatchdog.database.Timeline;
-import org.pgwatchdog.database.TimelineHistory;
 import org.pgwatchdog.database.WalPosition;
 import org.pgwatchdog.database.timeline.TimelineFiles;
 import org.pgwatchdog.replication.report.ReplayTime;
@@ -45,18 +42,13 @@ final class TimelineSwitch {
         try {
             if (receivesNothing
                     && database.local().isPresent()
-                    && (own.state() != checkedIn || hasHistory(own.timeline() + 1))) {
+                    && (own.state() != checkedIn || files().hasHistory(own.timeline() + 1))) {
                 completeFirstSegments();
             }
             checkedIn = own.state();
         } catch (StepFailure | IOException e) {
             LOG.debug("could not check the WAL segments of backend {}", own.backend(), e);
         }
-    }
-
-    private boolean hasHistory(long timeline) throws StepFailure {
-        return Files.exists(
-                database.server().data().path().resolve(TimelineHistory.file(timeline)));
     }
 
     private void completeFirstSegments() throws StepFailure, IOException {
@@ -104,7 +96,7 @@ final class TimelineSwitch {
                 || own.timeline() >= primary.timeline()
                 || primary.details().history().isEmpty()
                 || restartedFor == primary.timeline()
-                || Timeline.newest(database.server().data().path()) < primary.timeline()) {
+                || files().newest() < primary.timeline()) {
             return false;
         }
         SortedMap<Long, List<WalPosition>> abandoned = files().continuing(replayed(own));
@@ -128,11 +120,7 @@ final class TimelineSwitch {
     }
 
     private boolean hasFixedTarget() throws SessionException {
-        return !database.sql()
-                .ask("SHOW recovery_target_timeline")
-                .getFirst()
-                .getFirst()
-                .equals("latest");
+        return !database.session().setting("recovery_target_timeline").equals("latest");
     }
 
     private static WalPosition replayed(Report standby) {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
@@ -69,7 +70,8 @@ class CheckpointsTest {
                         trio.plan(),
                         trio.limits,
                         trio.plan().members().getFirst(),
-                        Optional.of(trio.server(0)))) {
+                        Optional.of(trio.server(0)),
+                        new SqlConnector(trio.plan(), Map.of(0, trio.server(0))))) {
             Reply reply = database.carryOut(Order.checkpoint(0), Terms.NONE, () -> {});
             assertThat(reply.failure()).isEqualTo(Trouble.NONE);
             assertThat(reply.bytes()).isZero();

@@ -10,8 +10,8 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.function.Supplier;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
@@ -164,8 +164,14 @@ final class SynchronousCommitTest {
     @Test
     void theCheckLeavesTheNodesOwnSessionOpen() throws Exception {
         try (Trio trio = new Trio("synchronous_standby_names = 'absent'");
-                Sql shared = new Sql(logins(trio.login(0)), true);
-                CommitWaitCheck check = new CommitWaitCheck(shared)) {
+                var own =
+                        new SqlSession(
+                                trio.plan(),
+                                trio.plan().member(0),
+                                Optional.of(trio.server(0)),
+                                _ -> "")) {
+            Sql shared = own.sql();
+            var check = new CommitWaitCheck(own);
             var session = shared.ask("SELECT pg_backend_pid()");
             var silent = new Confirmations(1, 1, "absent", false, List.of());
             trio.until(
@@ -220,10 +226,6 @@ final class SynchronousCommitTest {
                                 .isEmpty();
                     });
         }
-    }
-
-    private static Supplier<List<LoginTarget>> logins(LoginTarget only) {
-        return () -> List.of(only);
     }
 
     private static byte[] text(String text) {

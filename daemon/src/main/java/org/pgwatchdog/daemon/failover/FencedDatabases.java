@@ -2,25 +2,26 @@ package org.pgwatchdog.daemon.failover;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
 import java.util.function.Consumer;
 import java.util.function.IntConsumer;
 import java.util.function.IntPredicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.pgwatchdog.command.scheduling.Scheduler;
 import org.pgwatchdog.command.time.Task;
 import org.pgwatchdog.command.time.Waits;
 import org.pgwatchdog.core.address.WritePermission;
@@ -28,14 +29,10 @@ import org.pgwatchdog.core.event.Event;
 import org.pgwatchdog.core.message.PrimaryRole;
 import org.pgwatchdog.core.model.MonotonicTime;
 import org.pgwatchdog.daemon.loop.Driver;
-import org.pgwatchdog.daemon.service.FenceDropIn;
-import org.pgwatchdog.daemon.wiring.VipGuards;
-import org.pgwatchdog.database.MaintenanceMarker;
 import org.pgwatchdog.database.Outcome;
 import org.pgwatchdog.database.PrimaryFence;
-import org.pgwatchdog.database.Timeline;
 import org.pgwatchdog.database.WalPosition;
-import org.pgwatchdog.vip.guard.ServiceGuard;
+import org.pgwatchdog.database.control.Fence;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -65,8 +62,8 @@ public final class FencedDatabases
     private final IntPredicate mayResume;
     private final IntPredicate wasReplaced;
     private final WithheldPermits withheld = new WithheldPermits();
-    private volatile CountDownLatch looked = new CountDownLatch(1);
-    private volatile CountDownLatch permitted = new CountDownLatch(1);
+    private volatile CompletableFuture<Boolean> looked = new CompletableFuture<>();
+    private volatile CompletableFuture<Boolean> permitted = new CompletableFuture<>();
     private final SortedMap<Integer, Integer> ended = new TreeMap<>();
 
     /// Those that this node is ending itself.
@@ -77,22 +74,18 @@ public final class FencedDatabases
     /// Keeps the reports in order. Never taken by the core's thread.
     private final Object reporting = new Object();
 
-    /// Guarded by [#reporting].
-    private Optional<StrayPromotionMarkers> markers = Optional.empty();
-
     private SortedSet<Integer> primaries = new TreeSet<>();
     private SortedMap<Integer, WalPosition> heldBack = new TreeMap<>();
     private List<Integer> granted = List.of();
     private List<Integer> allowed = List.of();
     private MonotonicTime until = MonotonicTime.ZERO;
     private MonotonicTime disconnectFrom = MonotonicTime.ZERO;
-    private @Nullable PrimaryFence fence;
+    private @Nullable Fence fence;
 
     /// Whether fencing is suspended for maintenance mode.
     private boolean suspended;
 
-    private Optional<Path> stateDirectory = Optional.empty();
-    private Optional<ServiceGuard> guard = Optional.empty();
+    private volatile @Nullable FencedHost host;
     private volatile Runnable changed = () -> {};
     private volatile Runnable beforeReport = () -> {};
 
@@ -133,28 +126,35 @@ public final class FencedDatabases
     ///
     /// @param directory where the fence keeps what must outlive this process
     public void start(Path directory) {
-        if (servers.isEmpty()) {
-            return;
-        }
-        restoreMistakes(directory);
-        boolean maintenance = new MaintenanceMarker(directory).exists();
-        synchronized (this) {
-            stateDirectory = Optional.of(directory);
-            suspended = maintenance;
-        }
-        if (!maintenance) {
-            startFence(directory);
+        if (!servers.isEmpty()) {
+            start(new LocalFencedHost(servers, directory));
         }
     }
 
-    private void startFence(Path directory) {
+    /// The same on a host that may be simulated.
+    public void start(FencedHost given) {
+        host = given;
+        boolean maintenance = given.isInMaintenance();
+        synchronized (this) {
+            unpermitted.restore(given.mistakenPromotions());
+            suspended = maintenance;
+        }
+        if (!maintenance) {
+            startFence();
+        }
+    }
+
+    private FencedHost host() {
+        return Objects.requireNonNull(host);
+    }
+
+    private void startFence() {
         try {
-            PrimaryFence started = PrimaryFence.start(servers, directory, this);
+            Fence started = host().startFence(this);
             synchronized (this) {
                 fence = started;
-                guard = startGuard(started);
             }
-            if (!looked.await(FIRST_LOOK_MAX.toMillis(), TimeUnit.MILLISECONDS)) {
+            if (!happensSoon(looked)) {
                 LOG.warn("still checking which PostgreSQL servers of this host are primaries");
             }
         } catch (UncheckedIOException e) {
@@ -162,8 +162,14 @@ public final class FencedDatabases
                     "primary_fencing does not work, because state_dir cannot be written: an old"
                             + " primary on this host could accept writes at the same time as a new primary",
                     e);
-        } catch (InterruptedException _) {
-            Thread.currentThread().interrupt();
+        }
+    }
+
+    private static boolean happensSoon(CompletableFuture<Boolean> event) {
+        try {
+            return Waits.answer(event, FIRST_LOOK_MAX).isPresent();
+        } catch (ExecutionException e) {
+            throw new IllegalStateException(e);
         }
     }
 
@@ -171,11 +177,8 @@ public final class FencedDatabases
     @Override
     public void suspendFencing() throws IOException {
         boolean _ = Waits.until(DEMOTION_END_MAX, Duration.ofMillis(50), this::isNoneEnding);
-        PrimaryFence last;
-        Optional<ServiceGuard> itsGuard;
         synchronized (this) {
-            last = fence;
-            itsGuard = guard;
+            Fence last = fence;
             if (last == null) {
                 return;
             }
@@ -185,11 +188,10 @@ public final class FencedDatabases
             }
             last.permitAlways(servers.stream().map(PrimaryFence.Server::backend).toList());
             fence = null;
-            guard = Optional.empty();
+
             suspended = true;
         }
-        last.close();
-        itsGuard.ifPresent(ServiceGuard::close);
+        host().stopFence();
         synchronized (reporting) {
             core.accept(new Event.DatabasesGuarded(List.of(), List.of(), List.of()));
         }
@@ -201,61 +203,32 @@ public final class FencedDatabases
 
     @Override
     public void resumeFencing() {
-        Path directory;
         synchronized (this) {
             if (!suspended) {
                 return;
             }
             suspended = false;
-            directory = stateDirectory.orElseThrow();
+
             primaries = new TreeSet<>();
             ended.clear();
             // The core repeats a permit only if it has an end.
             until = until.isNever() ? until : MonotonicTime.ZERO;
-            looked = new CountDownLatch(1);
-            permitted = new CountDownLatch(until.isNever() ? 0 : 1);
+            looked = new CompletableFuture<>();
+            permitted =
+                    until.isNever()
+                            ? CompletableFuture.completedFuture(true)
+                            : new CompletableFuture<>();
         }
-        startFence(directory);
+        startFence();
         synchronized (this) {
             if (until.isNever()) {
                 apply();
             }
         }
         report();
-        try {
-            if (!permitted.await(FIRST_LOOK_MAX.toMillis(), TimeUnit.MILLISECONDS)) {
-                LOG.warn("fencing has resumed, but this host has no permit yet");
-            }
-        } catch (InterruptedException _) {
-            Thread.currentThread().interrupt();
+        if (!happensSoon(permitted)) {
+            LOG.warn("fencing has resumed, but this host has no permit yet");
         }
-    }
-
-    private void restoreMistakes(Path directory) {
-        var found =
-                new StrayPromotionMarkers(
-                        directory, servers.stream().map(PrimaryFence.Server::backend).toList());
-        synchronized (reporting) {
-            markers = Optional.of(found);
-        }
-        synchronized (this) {
-            unpermitted.restore(found.stored());
-        }
-    }
-
-    /// Has systemd guard the primary, as it guards the virtual IP: then it is suspended in time even if all processes of this
-    /// service are killed. The guard acts when this process ends. Empty if systemd runs no guards for this process.
-    private static Optional<ServiceGuard> startGuard(PrimaryFence fence) {
-        Optional<Path> socket = VipGuards.ofThisProcess().service();
-        Path script = FenceDropIn.script();
-        if (socket.isEmpty() || !Files.exists(script)) {
-            return Optional.empty();
-        }
-        ServiceGuard guard =
-                ServiceGuard.start(
-                        socket.get(), Optional.empty(), fence.guardCommand(script), _ -> {});
-        guard.arm();
-        return Optional.of(guard);
     }
 
     /// Tells the core which databases this node guards. Reads their files, and therefore does not hold the lock that
@@ -265,8 +238,8 @@ public final class FencedDatabases
             roles().ifPresent(now -> {
                 beforeReport.run();
                 changed.run();
-                core.accept(now.read(servers));
-                markers.ifPresent(files -> files.store(now.unpermitted().mistaken()));
+                core.accept(now.read(servers, host()));
+                host().storeMistakenPromotions(now.unpermitted().mistaken());
             });
         }
     }
@@ -286,22 +259,20 @@ public final class FencedDatabases
 
     /// What was known about the servers at one moment.
     private record Roles(
-            PrimaryFence fence,
+            Fence fence,
             Set<Integer> primaries,
             Map<Integer, WalPosition> heldBack,
             Map<Integer, Integer> ended,
             UnpermittedPrimaries unpermitted) {
         /// Adds the timelines from the servers' files.
-        Event read(List<PrimaryFence.Server> servers) {
+        Event read(List<PrimaryFence.Server> servers, FencedHost host) {
             List<Integer> all = servers.stream().map(PrimaryFence.Server::backend).toList();
             List<PrimaryRole> running = new ArrayList<>();
             List<PrimaryRole> held = new ArrayList<>();
             for (PrimaryFence.Server server : servers) {
                 int id = server.backend();
                 if (primaries.contains(id)) {
-                    running.add(
-                            new PrimaryRole(
-                                    id, unpermitted.timelineOfRunning(id, server.dataDirectory())));
+                    running.add(new PrimaryRole(id, unpermitted.timelineOfRunning(id, host)));
                 } else if (heldBack.containsKey(id)) {
                     held.add(
                             new PrimaryRole(
@@ -315,8 +286,7 @@ public final class FencedDatabases
                     held.add(
                             new PrimaryRole(
                                     id,
-                                    unpermitted.timelineOfStopped(
-                                            id, Timeline.newest(server.dataDirectory()))));
+                                    unpermitted.timelineOfStopped(id, host.newestTimeline(id))));
                 }
             }
             return new Event.DatabasesGuarded(all, running, held);
@@ -328,8 +298,9 @@ public final class FencedDatabases
     @Override
     public void primariesRunning(SortedSet<Integer> backends) {
         lostSince(backends).stream()
-                .filter(FencedDatabases::hasDied)
-                .forEach(server -> died.accept(server.backend()));
+                .map(PrimaryFence.Server::backend)
+                .filter(host()::hasCrashed)
+                .forEach(died::accept);
     }
 
     /// Takes note of the primaries that run now.
@@ -357,20 +328,15 @@ public final class FencedDatabases
         return lost;
     }
 
-    /// A server that is stopped in order removes this file.
-    private static boolean hasDied(PrimaryFence.Server server) {
-        return Files.exists(server.dataDirectory().resolve("postmaster.pid"));
-    }
-
     @Override
     public void heldBack(SortedMap<Integer, WalPosition> positions) {
         synchronized (this) {
             heldBack = new TreeMap<>(positions);
         }
-        if (looked.getCount() == 0) {
+        if (looked.isDone()) {
             report();
         }
-        looked.countDown();
+        looked.complete(true);
     }
 
     // What the core orders.
@@ -380,7 +346,7 @@ public final class FencedDatabases
     public synchronized void permit(List<Integer> backends, MonotonicTime end) {
         granted = backends;
         until = end;
-        PrimaryFence now = fence;
+        Fence now = fence;
         for (int id : primaries) {
             if (now != null
                     && withheld.needsComparison(
@@ -415,7 +381,7 @@ public final class FencedDatabases
     private void allowGranted() {
         allowed = withheld.allowedOf(granted);
         apply();
-        permitted.countDown();
+        permitted.complete(true);
         changed.run();
         for (int id : allowed) {
             if (primaries.contains(id) && unpermitted.permitted(id)) {
@@ -425,21 +391,21 @@ public final class FencedDatabases
     }
 
     private void apply() {
-        PrimaryFence now = fence;
+        Fence now = fence;
         if (now == null) {
             return;
         }
         if (until.isNever()) {
             now.permitAlways(allowed);
         } else {
-            now.permit(allowed, System.nanoTime() + until.since(clock.get()).toNanos());
+            now.permit(allowed, Scheduler.now() + until.since(clock.get()).toNanos());
         }
     }
 
     /// Ends a database that another one replaces; the core hears how that went.
     @Override
     public void end(int backend, boolean orderly) {
-        PrimaryFence now = current();
+        Fence now = current();
         if (now == null) {
             core.accept(new Event.PrimaryEnded(backend, false, "this node does not fence it"));
             return;
@@ -470,16 +436,8 @@ public final class FencedDatabases
 
     /// The newest timeline in its files; 0 if that is unknown. A disk that hangs must not keep a primary from being fenced.
     private int timelineOf(int backend) {
-        return Task.start("timeline-" + backend, () -> readTimeline(backend))
+        return Task.start("timeline-" + backend, () -> host().newestTimeline(backend))
                 .await(DISK_MAX)
-                .orElse(0);
-    }
-
-    private int readTimeline(int backend) {
-        return servers.stream()
-                .filter(server -> server.backend() == backend)
-                .mapToInt(server -> Timeline.newest(server.dataDirectory()))
-                .findFirst()
                 .orElse(0);
     }
 
@@ -495,7 +453,7 @@ public final class FencedDatabases
     /// The primary's host is silent, so it may be replaced: the standbys of this host must confirm no more commits to it. May be
     /// called again and again; waits for a moment.
     public void primarySilent() {
-        PrimaryFence now;
+        Fence now;
         synchronized (this) {
             if (fence == null || clock.get().isBefore(disconnectFrom)) {
                 return;
@@ -509,7 +467,7 @@ public final class FencedDatabases
     /// Makes a database the primary again that was kept from it.
     @Override
     public void resume(int backend) {
-        PrimaryFence now = current();
+        Fence now = current();
         if (now != null) {
             Task.run(
                     "resume-primary",
@@ -550,13 +508,13 @@ public final class FencedDatabases
         return true;
     }
 
-    private synchronized @Nullable PrimaryFence current() {
+    private synchronized @Nullable Fence current() {
         return fence;
     }
 
     /// Lets the databases go on without this process, if they may accept writes now. Call it only if nobody will take over.
     public synchronized void release() {
-        PrimaryFence now = fence;
+        Fence now = fence;
         if (now != null && mayAllWrite()) {
             now.permitAlways(allowed);
         }
@@ -580,7 +538,7 @@ public final class FencedDatabases
         if (servers.size() == 1 && suspended) {
             return WritePermission.of(WritePermission.Kind.MAINTENANCE);
         }
-        if (servers.size() != 1 || fence == null || looked.getCount() > 0) {
+        if (servers.size() != 1 || fence == null || !looked.isDone()) {
             return WritePermission.of(WritePermission.Kind.UNDECIDED);
         }
         if (primaries.isEmpty() || !ending.isEmpty()) {
@@ -600,12 +558,8 @@ public final class FencedDatabases
 
     @Override
     public void close() {
-        PrimaryFence now = current();
-        if (now != null) {
-            now.close();
-            // It then does what the fence would have done, if the permit ends before the next one
-            // takes over.
-            guard.ifPresent(ServiceGuard::close);
+        if (current() != null) {
+            host().stopFence();
         }
     }
 }

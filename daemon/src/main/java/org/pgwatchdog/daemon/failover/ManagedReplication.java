@@ -191,6 +191,11 @@ public final class ManagedReplication implements ReplicationAccess, AutoCloseabl
 
     @Override
     public HookAccess.Ending prepare(BackendChange change) {
+        return prepare(replication, change);
+    }
+
+    /// Does replication's part of a change, before the cluster applies it. Blocks.
+    public static HookAccess.Ending prepare(Replication replication, BackendChange change) {
         Reply reply =
                 switch (change) {
                     case BackendChange.ReplacePrimary(int primary, int successor) ->

@@ -9,9 +9,8 @@ import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.pgwatchdog.bridge.access.ClientHold;
 import org.pgwatchdog.bridge.conf.WatchdogSettings;
@@ -22,13 +21,9 @@ import org.pgwatchdog.core.effect.NoticeLevel;
 import org.pgwatchdog.core.event.Event;
 import org.pgwatchdog.core.message.FailoverKind;
 import org.pgwatchdog.core.message.FailoverRequest;
-import org.pgwatchdog.core.model.BackendState;
-import org.pgwatchdog.core.model.BackendStatuses;
 import org.pgwatchdog.core.model.ClusterSnapshot;
 import org.pgwatchdog.core.model.NodeId;
 import org.pgwatchdog.core.model.NodeSnapshot;
-import org.pgwatchdog.core.model.WatchdogState;
-import org.pgwatchdog.core.model.WitnessStanding;
 import org.pgwatchdog.daemon.loop.CoreAnswers;
 import org.pgwatchdog.daemon.peer.PendingReply;
 import org.pgwatchdog.daemon.peer.RequestFailure;
@@ -103,14 +98,8 @@ final class NodeCluster implements Cluster, Nodes {
                         this);
     }
 
-    /// The cluster, if this node has a leader with a quorum, which knows the state of the backends.
-    private Optional<ClusterSnapshot> led() {
-        return snapshot()
-                .filter(now -> now.leader().isPresent() && now.quorum().permitsEscalation())
-                .filter(now -> now.witness().filter(WitnessStanding::behind).isEmpty())
-                .filter(now ->
-                        now.localNode().state() == WatchdogState.LEADER
-                                || now.localNode().state() == WatchdogState.STANDBY);
+    private Optional<Leadership> leadership() {
+        return snapshot().map(Leadership::new);
     }
 
     private Optional<ClusterSnapshot> snapshot() {
@@ -119,28 +108,12 @@ final class NodeCluster implements Cluster, Nodes {
 
     @Override
     public ClusterView view() {
-        Optional<ClusterSnapshot> now = led();
-        Optional<BackendStatuses> known = now.flatMap(ClusterSnapshot::backends);
-        if (known.isEmpty()) {
-            return ClusterView.OUT_OF_TOUCH;
-        }
-        List<BackendState> states = known.get().states();
-        Set<Integer> attached =
-                IntStream.range(0, states.size())
-                        .filter(id -> states.get(id).isAttached())
-                        .boxed()
-                        .collect(Collectors.toSet());
-        int primary = known.get().primaryNodeId();
-        return new ClusterView(
-                true,
-                now.orElseThrow().paused(),
-                attached.contains(primary) ? primary : -1,
-                attached);
+        return leadership().map(Leadership::view).orElse(ClusterView.OUT_OF_TOUCH);
     }
 
     @Override
     public boolean leads() {
-        return led().filter(now -> now.leader().equals(Optional.of(now.local()))).isPresent();
+        return leadership().filter(Leadership::isLocal).isPresent();
     }
 
     @Override
@@ -150,22 +123,15 @@ final class NodeCluster implements Cluster, Nodes {
 
     /// Whether that node may carry out a failover now. A leader that was cut off or frozen may not.
     boolean mayFailOver(NodeId who) {
-        return led().filter(now ->
-                        now.leader().equals(Optional.of(who))
-                                || !isPgwatchdog(now, now.leader().orElseThrow()))
-                .isPresent();
-    }
-
-    private static boolean isPgwatchdog(ClusterSnapshot now, NodeId id) {
-        return now.node(id.value())
-                .filter(one -> one.kind() != NodeSnapshot.Kind.NATIVE)
-                .isPresent();
+        return leadership().filter(now -> now.permitsFailoverBy(who)).isPresent();
     }
 
     @Override
     public boolean hasDaemon(int backend) {
         return snapshot()
-                .map(now -> nodesBeside(backend).stream().anyMatch(id -> isPgwatchdog(now, id)))
+                .map(now ->
+                        nodesBeside(backend).stream()
+                                .anyMatch(id -> Leadership.isPgwatchdog(now, id)))
                 .orElse(true);
     }
 
@@ -244,7 +210,7 @@ final class NodeCluster implements Cluster, Nodes {
         }
         Optional<Reply> unanswered = Optional.empty();
         for (NodeId id : nodes) {
-            if (id.equals(now.get().local()) || !isPgwatchdog(now.get(), id)) {
+            if (id.equals(now.get().local()) || !Leadership.isPgwatchdog(now.get(), id)) {
                 continue;
             }
             try {
@@ -378,6 +344,11 @@ final class NodeCluster implements Cluster, Nodes {
         if (recordApplies.getAndSet(applies) != applies) {
             bridge.offer(new BridgeEvent.RecordApplies(applies));
         }
+    }
+
+    @Override
+    public void overruleWitnessIf(BooleanSupplier commitsAreLocal) {
+        leadership().flatMap(now -> now.overrulingWitness(commitsAreLocal)).ifPresent(node.core());
     }
 
     void useHandover(SwitchoverHandover given) {

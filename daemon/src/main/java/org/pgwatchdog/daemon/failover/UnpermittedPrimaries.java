@@ -1,10 +1,8 @@
 package org.pgwatchdog.daemon.failover;
 
-import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.function.IntPredicate;
-import org.pgwatchdog.database.Timeline;
 
 /// The servers of this host that were promoted without a permit, and the timelines to report for them. Not thread-safe.
 ///
@@ -58,10 +56,10 @@ final class UnpermittedPrimaries {
     }
 
     /// The timeline to report for a running primary.
-    int timelineOfRunning(int backend, Path dataDirectory) {
+    int timelineOfRunning(int backend, FencedHost host) {
         return mistaken.contains(backend)
-                ? Timeline.beforeNewest(dataDirectory)
-                : Timeline.newest(dataDirectory);
+                ? host.timelineBeforeNewest(backend)
+                : host.newestTimeline(backend);
     }
 
     /// The timeline to report for a server that has stopped being a primary; zero stands for an unknown timeline.

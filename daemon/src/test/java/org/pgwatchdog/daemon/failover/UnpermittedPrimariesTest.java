@@ -9,9 +9,14 @@ import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.pgwatchdog.database.PrimaryFence;
 
 class UnpermittedPrimariesTest {
     @TempDir Path data;
+
+    private FencedHost host() {
+        return new LocalFencedHost(List.of(new PrimaryFence.Server(1, data)), data);
+    }
 
     @BeforeEach
     void promoteFromTimelineTwoToFive() throws IOException {
@@ -26,10 +31,10 @@ class UnpermittedPrimariesTest {
 
         servers.promoted(1);
 
-        assertThat(servers.timelineOfRunning(1, data)).isEqualTo(2);
+        assertThat(servers.timelineOfRunning(1, host())).isEqualTo(2);
         assertThat(servers.timelineOfStopped(1, 5)).isZero();
         assertThat(servers.permitted(1)).isTrue();
-        assertThat(servers.timelineOfRunning(1, data)).isEqualTo(5);
+        assertThat(servers.timelineOfRunning(1, host())).isEqualTo(5);
         assertThat(servers.timelineOfStopped(1, 5)).isEqualTo(5);
     }
 
@@ -42,7 +47,7 @@ class UnpermittedPrimariesTest {
         UnpermittedPrimaries after = new UnpermittedPrimaries(_ -> true);
         StrayPromotionMarkers markers = new StrayPromotionMarkers(state, List.of(1));
         after.restore(markers.stored());
-        assertThat(after.timelineOfRunning(1, data)).isEqualTo(2);
+        assertThat(after.timelineOfRunning(1, host())).isEqualTo(2);
 
         after.permitted(1);
         markers.store(after.mistaken());
@@ -55,7 +60,7 @@ class UnpermittedPrimariesTest {
 
         servers.promoted(1);
 
-        assertThat(servers.timelineOfRunning(1, data)).isEqualTo(5);
+        assertThat(servers.timelineOfRunning(1, host())).isEqualTo(5);
         assertThat(servers.timelineOfStopped(1, 5)).isZero();
         assertThat(servers.permitted(1)).isFalse();
     }

@@ -5,6 +5,7 @@ import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.pgwatchdog.command.progress.LongStep;
+import org.pgwatchdog.command.scheduling.Scheduler;
 import org.pgwatchdog.command.time.TimeLimit;
 import org.pgwatchdog.command.time.Waits;
 import org.pgwatchdog.replication.Order;
@@ -106,7 +107,7 @@ public final class Preparation {
         }
         TimeLimit evidence = new TimeLimit(EVIDENCE_AGE);
         awaitSuccessor(request, first);
-        long start = System.nanoTime();
+        long start = Scheduler.now();
         if (!diskFull && !deadline.spent()) {
             Reply _ = node.apply(Order.of(Order.Kind.SWITCH_WAL, primary));
         }
@@ -120,7 +121,7 @@ public final class Preparation {
         if (evidence.spent()) {
             awaitSuccessor(request, recheck(request, true));
         }
-        Duration took = Duration.ofNanos(System.nanoTime() - start);
+        Duration took = Duration.ofNanos(Scheduler.now() - start);
         if (isWorthRepeating(UNHURRIED, took) && !deadline.spent()) {
             repeatUntilShort(
                     took,
@@ -137,9 +138,9 @@ public final class Preparation {
     }
 
     private void repeatUntilShort(Duration previous, Round round) throws Failure {
-        long start = System.nanoTime();
+        long start = Scheduler.now();
         round.run();
-        Duration took = Duration.ofNanos(System.nanoTime() - start);
+        Duration took = Duration.ofNanos(Scheduler.now() - start);
         if (isWorthRepeating(previous, took) && !deadline.spent()) {
             repeatUntilShort(took, round);
         }
@@ -161,7 +162,7 @@ public final class Preparation {
     }
 
     private void awaitSuccessor(Order request, Reply first) throws Failure {
-        var catchUp = new CatchUp(System::nanoTime);
+        var catchUp = new CatchUp(Scheduler::now);
         for (Reply reply = first; ; reply = recheck(request, false)) {
             require(reply);
             Report current = Objects.requireNonNull(reply.lastPrimary()).report();
