@@ -21,8 +21,6 @@
     <dependency><groupId>org.pgwatchdog</groupId><artifactId>watchdog-core</artifactId></dependency>
     <dependency><groupId>org.pgwatchdog</groupId><artifactId>wire-protocol</artifactId></dependency>
     <dependency><groupId>org.pgwatchdog</groupId><artifactId>lifecheck</artifactId></dependency>
-    <dependency><groupId>org.pgwatchdog</groupId><artifactId>replication</artifactId><scope>test</scope></dependency>
-    <dependency><groupId>org.pgwatchdog</groupId><artifactId>pgpool-bridge</artifactId><scope>test</scope></dependency>
     <dependency><groupId>com.tngtech.archunit</groupId><artifactId>archunit-junit5</artifactId><scope>test</scope></dependency>
   </dependencies>
 </project>

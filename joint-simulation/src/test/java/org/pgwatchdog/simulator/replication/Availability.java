@@ -1,0 +1,136 @@
+package org.pgwatchdog.simulator.replication;
+
+import java.util.EnumSet;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.pgwatchdog.database.WalPosition;
+import org.pgwatchdog.replication.rules.ClusterRecord;
+import org.pgwatchdog.replication.rules.SynchronousMode;
+
+/// Checks one rule with full knowledge of the world: if a majority runs and the cluster record proves that a running host has every
+/// acknowledged commit, clients write within 30 seconds plus the time for replay. Times are milliseconds.
+final class Availability {
+    static final String NEEDLESS_WAIT =
+            "clients wait although the record proves that no commit would be lost";
+    private static final long LIMIT = 30_000;
+
+    /// The cases in which the product waits although the rule applies. The tests count and print them.
+    enum Exemption {
+        /// With `strict`, the operator has chosen that commits wait until a standby streams.
+        STRICT_WITHOUT_STANDBY,
+        /// The replacement of a successor must have all WAL that the successor had to have, even if some of it was never acknowledged.
+        REQUIRED_WAL_IS_MISSING,
+        /// Only a server that was promoted and then replaced has all commits. Its timeline is never continued automatically.
+        ONLY_AN_ABANDONED_TIMELINE,
+        /// With a failing archive, an abandoned timeline can have a higher ID than the recorded primary's. The leader grants permits by that ID.
+        TIMELINE_IDS_ARE_OUT_OF_ORDER
+    }
+
+    /// Those that have kept clients waiting in this run.
+    final Set<Exemption> exemptions = EnumSet.noneOf(Exemption.class);
+
+    private final World world;
+    private long waited;
+
+    Availability(World world) {
+        this.world = world;
+    }
+
+    /// Takes note of a period without faults.
+    void check(long millis) {
+        if (clientsWrite() || !isProven()) {
+            waited = 0;
+            return;
+        }
+        Optional<Exemption> exemption = exemption();
+        exemption.ifPresent(exemptions::add);
+        if (exemption.isEmpty()
+                && world.databases.stream().noneMatch(SimPostgres::replaysBacklog)) {
+            waited += millis;
+        }
+        if (waited > LIMIT) {
+            throw new Checker.Complaint(
+                    NEEDLESS_WAIT,
+                    world.cluster.leader().map(SimDaemon::vacancy).orElse("there is no leader"));
+        }
+    }
+
+    boolean clientsWrite() {
+        return world.now() - world.checker.acknowledgedAt() <= 2000;
+    }
+
+    /// Whether the cluster has no primary, and need not have one.
+    boolean mayLackPrimary() {
+        return !clientsWrite()
+                && (!isProven()
+                        || exemption()
+                                .filter(it -> it != Exemption.STRICT_WITHOUT_STANDBY)
+                                .isPresent());
+    }
+
+    private boolean isProven() {
+        ClusterRecord record = world.checker.lastRecord();
+        if (!record.isInUse()) {
+            return true;
+        }
+        long missing =
+                record.standbys().stream()
+                        .filter(id -> !isReadable(world.databases.get(id)))
+                        .count();
+        boolean onStandbys = !record.standbys().isEmpty() && missing < record.confirmations();
+        boolean onlyRequiredWal =
+                world.checker.lastEpoch().provesNoCommitSinceChoice()
+                        && readable().anyMatch(this::hasRequiredWal);
+        return !record.forked().contains(record.primary())
+                && (isReadable(world.databases.get(record.primary()))
+                        || onStandbys
+                        || onlyRequiredWal);
+    }
+
+    /// Whether a server runs or can be started, with all WAL that the record attributes to it.
+    private boolean isReadable(SimPostgres server) {
+        return server.host.powered
+                && !server.damaged
+                && server.validEnd() == server.end
+                && !world.checker.isSetBack(server);
+    }
+
+    private Stream<SimPostgres> readable() {
+        return world.databases.stream().filter(this::isReadable);
+    }
+
+    private boolean hasRequiredWal(SimPostgres server) {
+        WalPosition required = world.checker.lastEpoch().required();
+        long record = required.offset() / Branch.RECORD_BYTES;
+        return record == 0
+                || (server.end >= record && server.branch.at(record).number == required.timeline());
+    }
+
+    private Optional<Exemption> exemption() {
+        SimPostgres recorded =
+                world.databases.get(Math.max(0, world.checker.lastRecord().primary()));
+        if (world.archiveFailsUntil > 0
+                && world.checker.isNumberedBelowAnEarlierOne(recorded.branch)) {
+            return Optional.of(Exemption.TIMELINE_IDS_ARE_OUT_OF_ORDER);
+        }
+        if (isReadable(recorded)) {
+            boolean alone =
+                    recorded.isPrimary()
+                            && recorded.answers()
+                            && world.databases.stream()
+                                    .noneMatch(one -> one.streamsFrom(recorded.id));
+            return Optional.of(Exemption.STRICT_WITHOUT_STANDBY)
+                    .filter(_ -> alone && world.plan.synchronous() == SynchronousMode.STRICT);
+        }
+        if (readable().noneMatch(this::hasRequiredWal)) {
+            return Optional.of(Exemption.REQUIRED_WAL_IS_MISSING);
+        }
+        return Optional.of(Exemption.ONLY_AN_ABANDONED_TIMELINE)
+                .filter(_ ->
+                        readable()
+                                .filter(this::hasRequiredWal)
+                                .filter(world.checker::hasAllCommits)
+                                .noneMatch(one -> recorded.branch.isOrFollows(one.branch)));
+    }
+}

@@ -1,0 +1,470 @@
+package org.pgwatchdog.simulator.replication;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.pgwatchdog.core.model.NodeId;
+import org.pgwatchdog.replication.epoch.FullCopy;
+import org.pgwatchdog.replication.rules.ClusterRecord;
+import org.pgwatchdog.replication.rules.Trouble;
+import org.pgwatchdog.replication.rules.WalBound;
+import org.pgwatchdog.simulator.replication.SimPostgres.Backup;
+
+/// Each scenario keeps all promises in the joint simulation, and breaks one if its rule is removed. A is the first primary,
+/// and B and C are its standbys. Times are milliseconds.
+@Tag("slow")
+final class JointScenariosTest {
+    private static final long SEED = Long.getLong("joint.seed", 0);
+
+    /// Long enough for an election and a failover.
+    private static final long FAILOVER = 40_000;
+
+    private JointRun run;
+    private World world;
+    private SimPostgres a;
+    private SimPostgres b;
+    private SimPostgres c;
+
+    @Test
+    void aRestoredPrimaryDoesNotCountAsTheRecordedOne() {
+        reveals(
+                Mutant.FAILS_OVER_WITHOUT_THE_BOUND,
+                () -> {
+                    Backup backup = a.backUp();
+                    loseAAndBWithTheLastCommits();
+                    a.restore(backup);
+                    world.faults.powerOn(a);
+                    waitsFor(b);
+                });
+    }
+
+    @Test
+    void aRestoredStandbyDoesNotCountAsSynchronous() {
+        reveals(
+                Mutant.COUNTS_A_RESTORED_STANDBY,
+                () -> {
+                    Backup backup = b.backUp();
+                    loseAAndBWithTheLastCommits();
+                    b.restore(backup);
+                    world.faults.powerOn(b);
+                    waitsFor(a);
+                });
+    }
+
+    @Test
+    void theOtherHostsExposeASnapshotThatIncludesTheRecord() {
+        reveals(
+                Mutant.TAKES_THE_BOUND_FROM_THE_PRIMARYS_HOST,
+                () -> {
+                    Backup backup = a.backUp();
+                    FullCopy copy = a.host.copy;
+                    loseAAndBWithTheLastCommits();
+                    a.restore(backup);
+                    a.host.copy = copy;
+                    world.faults.powerOn(a);
+                    waitsFor(b);
+                });
+    }
+
+    @Test
+    void aPrimaryThatWasSetBackStartsReadOnly() {
+        reveals(
+                Mutant.STARTS_A_PRIMARY_WITHOUT_COMPARISON,
+                () -> {
+                    setBackA();
+                    run.cluster.fences.get(a.id).start();
+                    run.pass(FAILOVER);
+                    assertThat(record().forked()).isEmpty();
+                });
+    }
+
+    /// `pg_ctl` bypasses the comparison at the start. Nothing is lost only if the standbys reconnect late.
+    @Test
+    void aPrimaryThatRunsAfterItWasSetBackIsStopped() {
+        reveals(
+                Mutant.OVERLOOKS_A_FORK,
+                () -> {
+                    setBackA();
+                    run.pass(100);
+                    b.connectsFrom = world.now() + 10_000;
+                    c.connectsFrom = b.connectsFrom;
+                    a.start(false);
+                    run.pass(FAILOVER);
+                    assertThat(record().forked()).containsExactly(a.id);
+                    assertThat(world.databases).noneMatch(SimPostgres::isPrimary);
+                });
+    }
+
+    @Test
+    void aStandbyLeavesTheRecordWhenItsCloneConfirmsCommits() {
+        reveals(
+                Mutant.TRUSTS_THE_NAME_OF_A_WAL_SENDER,
+                () -> {
+                    stall(20_000, c);
+                    a.synchronous.cloned = b.id;
+                    world.checker.cloned(10_000);
+                    run.pass(20_000);
+                    assertThat(record().standbys()).isEmpty();
+                    a.synchronous.cloned = -1;
+                });
+    }
+
+    @Test
+    void theBoundExposesACloneOfAStandbyWhoseHostIsOff() {
+        reveals(
+                Mutant.FAILS_OVER_WITHOUT_THE_BOUND,
+                () -> {
+                    stall(20_000, c);
+                    world.faults.powerOff(b);
+                    a.synchronous.cloned = b.id;
+                    world.checker.cloned(3 * FAILOVER);
+                    run.pass(20_000);
+                    assertThat(record().standbys()).containsExactly(b.id);
+                    world.faults.powerOff(a);
+                    a.synchronous.cloned = -1;
+                    world.faults.powerOn(b);
+                    waitsFor(a);
+                });
+    }
+
+    @Test
+    void aServerWithCommitsThatThePrimaryLacksIsNotRewound() {
+        reveals(
+                Mutant.REWINDS_WITHOUT_THE_BOUND,
+                () -> {
+                    stall(20_000, b, c);
+                    run.pass(19_000);
+                    world.faults.powerOff(a);
+                    run.pass(FAILOVER);
+                    SimPostgres chosen = b.end >= c.end ? b : c;
+                    world.checker.promotedByHand();
+                    chosen.promote();
+                    await(() -> record().primary() == chosen.id);
+                    world.faults.powerOn(a);
+                    run.pass(FAILOVER);
+                    assertThat(a.host.daemon.orElseThrow().trouble.code())
+                            .isEqualTo(Trouble.Code.HAS_LOST_COMMITS);
+                });
+    }
+
+    @Test
+    void theLossLimitAppliesIfSessionsCommitLocally() {
+        reveals(
+                Mutant.OVERLOOKS_LOCAL_COMMITS,
+                () -> {
+                    world.commitsLocally = true;
+                    b.host.slowUntil = world.now() + 20_000;
+                    c.host.slowUntil = b.host.slowUntil;
+                    run.pass(20_000);
+                    assertThat(record().standbys()).containsExactly(b.id, c.id);
+                    world.faults.powerOff(a);
+                    waitsFor(a);
+                });
+    }
+
+    @Test
+    void aStandbyStaysInTheRecordWhileItsWalSenderConfirmsCommits() {
+        reveals(
+                Mutant.DOES_NOT_WAIT_FOR_THE_WAL_SENDERS,
+                () -> {
+                    a.synchronous.blockedSender = c.id;
+                    stall(20_000, c);
+                    run.pass(10_000);
+                    stall(2000, b);
+                    await(() -> a.end > b.end);
+                    c.end = a.end;
+                    a.tick();
+                    world.checker.tick();
+                    a.synchronous.blockedSender = -1;
+                });
+    }
+
+    @Test
+    void thePrimaryDoesNotOverwriteADetachmentInTheRecord() {
+        reveals(
+                Mutant.WRITES_THE_RECORD_WITHOUT_COMPARISON,
+                () -> {
+                    WalBound before = record().bound();
+                    await(() -> !record().bound().equals(before));
+                    world.cluster.detach(c.id);
+                    run.pass(5000);
+                    assertThat(record().detached()).containsExactly(c.id);
+                });
+    }
+
+    @Test
+    void commitsWaitUntilAMajorityHasStoredThatTheyNeedNot() {
+        reveals(
+                Mutant.ACTS_BEFORE_A_MAJORITY_HAS_STORED_THE_RECORD,
+                () -> {
+                    b.host.losesProposalsUntil = world.now() + 20_000;
+                    c.host.losesProposalsUntil = b.host.losesProposalsUntil;
+                    stall(20_000, b, c);
+                    run.pass(20_000);
+                });
+    }
+
+    @Test
+    void aLostStandbyStaysInTheRecordWhileTheOtherOneLags() {
+        reveals(
+                Mutant.RECORDS_A_STANDBY_BEFORE_IT_HAS_CAUGHT_UP,
+                () -> {
+                    stall(20_000, b);
+                    await(() -> a.branch.acknowledged > b.end);
+                    world.faults.powerOff(c);
+                    run.pass(20_000);
+                });
+    }
+
+    @Test
+    void theCountIsLoweredInTheRecordFirst() {
+        reveals(
+                Mutant.LOWERS_THE_COUNT_IN_THE_SETTING_FIRST,
+                5,
+                () -> {
+                    await(() -> record().confirmations() == 2);
+                    stall(15_000, b, c, world.databases.get(3));
+                    await(() -> record().standbys().size() == 1);
+                    await(() -> record().confirmations() == 2);
+                });
+    }
+
+    @Test
+    void theRecordedPrimaryDoesNotWaitForASilentStandby() {
+        Runnable scenario =
+                () -> {
+                    loseAAndBWithTheLastCommits();
+                    world.faults.powerOn(a);
+                    await(a::isPrimary);
+                };
+        assertThat(play(Mutant.NONE, 3, scenario)).isEmpty();
+    }
+
+    /// The node of the primary has never led and has missed the failover. It is elected while the successor has its permit.
+    @Test
+    void aNewLeaderDoesNotPermitItsReplacedPrimary() {
+        Runnable scenario =
+                () -> {
+                    assertThat(leader()).isEqualTo(a.host);
+                    world.cluster.detach(a.id);
+                    run.pass(FAILOVER);
+                    SimHost stale = world.hosts.get(world.cluster.primary());
+                    SimHost voter = stale.equals(b.host) ? c.host : b.host;
+                    // The node that has run longer wins the election.
+                    voter.killDaemon();
+                    voter.startDaemon();
+                    run.pass(5000);
+                    world.cluster.detach(voter.id);
+                    run.pass(5000);
+                    stale.separatedUntil[a.id] = world.now() + FAILOVER;
+                    a.host.separatedUntil[stale.id] = world.now() + FAILOVER;
+                    await(() -> world.cluster.primary() == a.id);
+                    run.pass(2000);
+                    a.host.killDaemon();
+                    run.pass(5000);
+                    assertThat(leader()).isEqualTo(stale);
+                    a.host.startDaemon();
+                };
+        assertThat(play(Mutant.NONE, 3, scenario)).isEmpty();
+    }
+
+    /// Only the record shows the failover: the successor is lost before it can write the record itself, and the third node restarts.
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aFailoverThatAMajorityHasForgottenIsCompleted(boolean daemonOfARestarts) {
+        Runnable scenario =
+                () -> {
+                    a.host.isolatedUntil = Long.MAX_VALUE;
+                    world.cluster.networkChanged();
+                    run.passUntil(() -> b.isPrimary() || c.isPrimary());
+                    SimPostgres successor = b.isPrimary() ? b : c;
+                    SimHost third = b.isPrimary() ? c.host : b.host;
+                    world.faults.powerOff(successor);
+                    assertThat(record().replaced()).containsExactly(a.id);
+                    for (SimHost host :
+                            daemonOfARestarts ? List.of(a.host, third) : List.of(third)) {
+                        host.killDaemon();
+                        host.startDaemon();
+                    }
+                    a.host.isolatedUntil = 0;
+                    world.cluster.networkChanged();
+                    run.awaitService(Checker.NOT_WELL, 2 * FAILOVER);
+                    world.faults.powerOn(successor);
+                };
+        assertThat(play(Mutant.NONE, 3, scenario)).isEmpty();
+    }
+
+    /// The successor's daemon is gone before the promotion ends, so nothing keeps that server from starting as a primary later.
+    @Test
+    void aSupersededSuccessorDoesNotKeepThePermit() {
+        Runnable scenario =
+                () -> {
+                    a.crash();
+                    SimPostgres lost = awaitPromotion();
+                    lost.host.killDaemon();
+                    run.passUntil(lost::isPrimary);
+                    world.faults.powerOff(lost);
+                    run.awaitService(Checker.NOT_WELL, FAILOVER);
+                    SimPostgres primary = world.databases.get(record().primary());
+                    SimPostgres third = world.databases.get(3 - lost.id - primary.id);
+                    world.faults.powerOff(third);
+                    world.faults.powerOff(primary);
+                    world.faults.powerOn(third);
+                    lost.start(false);
+                    world.faults.powerOn(lost);
+                    run.pass(FAILOVER);
+                    assertThat(lost.isPrimary()).isFalse();
+                    world.faults.powerOn(primary);
+                };
+        assertThat(play(Mutant.NONE, 3, scenario)).isEmpty();
+    }
+
+    @Test
+    void theOnlyAttachedBackendIsReplacedAfterAShutdown() {
+        Runnable scenario =
+                () -> {
+                    world.cluster.detach(b.id);
+                    run.pass(5000);
+                    a.stop();
+                    run.awaitService(Availability.NEEDLESS_WAIT, 30_000);
+                };
+        assertThat(play(Mutant.NONE, 2, scenario)).isEmpty();
+    }
+
+    /// Its restart is too quick for a failover, and its open subtransactions keep it from accepting connections as a standby.
+    @Test
+    void aPrimaryThatNeverAnswersAsAStandbyIsPromoted() {
+        Runnable scenario =
+                () -> {
+                    world.faults.powerOff(b);
+                    run.pass(20_000);
+                    a.overflowed = true;
+                    a.crash();
+                    run.awaitService(Availability.NEEDLESS_WAIT, 120_000);
+                };
+        assertThat(play(Mutant.NONE, 2, scenario)).isEmpty();
+    }
+
+    @Test
+    void aSuccessorThatAcknowledgedNothingIsReplacedWithoutTheFormerPrimary() {
+        Runnable scenario =
+                () -> {
+                    a.crash();
+                    a.damaged = true;
+                    world.faults.powerOff(awaitPromotion());
+                    run.awaitService(Availability.NEEDLESS_WAIT, 30_000);
+                };
+        assertThat(play(Mutant.NONE, 3, scenario)).isEmpty();
+    }
+
+    /// The daemon of B is away, so the witness store marks the host of A as ahead.
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void theRecordDecidesWhetherTheSurvivorOfTwoHostsIsPromoted(boolean confirmsCommits) {
+        Runnable scenario =
+                () -> {
+                    b.host.killDaemon();
+                    stall(confirmsCommits ? 0 : FAILOVER, b);
+                    run.pass(30_000);
+                    assertThat(run.cluster.cores.witness().ahead()).contains(NodeId.of(a.id));
+                    world.faults.powerOff(a);
+                    b.host.startDaemon();
+                    if (confirmsCommits) {
+                        run.awaitService(Availability.NEEDLESS_WAIT, 30_000);
+                    } else {
+                        waitsFor(a);
+                    }
+                };
+        assertThat(play(Mutant.NONE, 2, scenario)).isEmpty();
+    }
+
+    private SimPostgres awaitPromotion() {
+        run.passUntil(() -> b.isPromoting() || c.isPromoting());
+        return b.isPromoting() ? b : c;
+    }
+
+    @Test
+    void fiveHostsSurviveTheLossOfTwo() {
+        Runnable scenario =
+                () -> {
+                    await(() -> record().confirmations() == 2);
+                    stall(20_000, world.databases.get(3), world.databases.get(4));
+                    run.pass(1000);
+                    world.faults.powerOff(a);
+                    world.faults.powerOff(b);
+                    await(() -> world.databases.stream().anyMatch(SimPostgres::isPrimary));
+                };
+        assertThat(play(Mutant.NONE, 5, scenario)).isEmpty();
+    }
+
+    private void reveals(Mutant mutant, Runnable scenario) {
+        reveals(mutant, 3, scenario);
+    }
+
+    private void reveals(Mutant mutant, int hosts, Runnable scenario) {
+        assertThat(play(Mutant.NONE, hosts, scenario)).isEmpty();
+        assertThat(play(mutant, hosts, scenario).orElse("")).startsWith(mutant.complaint);
+    }
+
+    private Optional<String> play(Mutant mutant, int hosts, Runnable scenario) {
+        world = new World(SEED, mutant, _ -> Plan.scripted(hosts));
+        run = new JointRun(world);
+        a = world.databases.get(0);
+        b = world.databases.get(1);
+        c = world.databases.get(Math.min(2, hosts - 1));
+        return run.run(scenario);
+    }
+
+    /// C has reached the bound, so only the restored server's own WAL shows that commits are missing.
+    private void loseAAndBWithTheLastCommits() {
+        run.pass(10_000);
+        WalBound before = record().bound();
+        await(() -> !record().bound().equals(before) && record().bound().isReachedBy(c.answer()));
+        stall(2000, c);
+        await(() -> a.branch.acknowledged > c.end);
+        world.faults.powerOff(a);
+        world.faults.powerOff(b);
+    }
+
+    private void setBackA() {
+        Backup backup = a.backUp();
+        run.pass(20_000);
+        a.stop();
+        a.restore(backup);
+    }
+
+    /// The cluster must have no primary until the host of this server is back.
+    private void waitsFor(SimPostgres server) {
+        run.pass(FAILOVER);
+        assertThat(world.databases).noneMatch(SimPostgres::isPrimary);
+        world.faults.powerOn(server);
+    }
+
+    private void stall(long millis, SimPostgres... standbys) {
+        for (SimPostgres standby : standbys) {
+            standby.receivesFrom = world.now() + millis;
+        }
+    }
+
+    private void await(BooleanSupplier condition) {
+        long limit = world.now() + FAILOVER;
+        while (!condition.getAsBoolean()) {
+            assertThat(world.now()).as("simulated time").isLessThan(limit);
+            run.pass(100);
+        }
+    }
+
+    private SimHost leader() {
+        return world.cluster.leader().orElseThrow().host;
+    }
+
+    private ClusterRecord record() {
+        return world.checker.lastRecord();
+    }
+}

@@ -1,0 +1,138 @@
+package org.pgwatchdog.simulator.replication;
+
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.BiConsumer;
+import java.util.function.IntPredicate;
+import org.pgwatchdog.replication.epoch.Promotions;
+import org.pgwatchdog.replication.rules.ClusterRecord;
+import org.pgwatchdog.replication.rules.ClusterView;
+import org.pgwatchdog.replication.rules.Report;
+import org.pgwatchdog.replication.rules.Succession;
+import org.pgwatchdog.replication.rules.SynchronousSet;
+import org.pgwatchdog.replication.rules.Upkeep;
+import org.pgwatchdog.replication.rules.WalBound;
+
+/// Tells the [Checker] and the story of one run what the daemons decide.
+final class Observer {
+    /// For each failover, a planner that gets the same input, except that its record has no WAL bound.
+    private final Map<Succession, Succession> unbounded = new HashMap<>();
+
+    /// Whether the planner is running only for a prediction, which never waits.
+    private boolean predicts;
+
+    List<Hook> hooks() {
+        return List.of(
+                Hook.before("rules.Rehearsal.forecast", _ -> predicts = true),
+                Hook.after("rules.Rehearsal.forecast", _ -> predicts = false),
+                mirror("planned", (twin, _) -> twin.planned()),
+                mirror("unfenced", (twin, _) -> twin.unfenced()),
+                mirror("catchUpFailed", (twin, _) -> twin.catchUpFailed()),
+                mirror(
+                        "preferBesideLeader",
+                        (twin, call) -> twin.preferBesideLeader(call.argument(IntPredicate.class))),
+                mirror(
+                        "primaryWasLast",
+                        (twin, call) -> twin.primaryWasLast(call.argument(Report.class))),
+                mirror(
+                        "promotionsAre",
+                        (twin, call) -> twin.promotionsAre(call.argument(Promotions.class))),
+                mirror(
+                        "recordIs",
+                        (twin, call) ->
+                                twin.recordIs(withoutBound(call.argument(ClusterRecord.class)))),
+                mirror("next", Observer::failoverStep),
+                Hook.before("Failover.suspendArchives", Observer::promotionOrdered),
+                Hook.after("rules.Upkeep.next", Observer::upkeepStep),
+                Hook.after("rules.SynchronousSet.next", Observer::synchronousStep));
+    }
+
+    private Hook mirror(String method, BiConsumer<Succession, HookedCall> action) {
+        return Hook.after(
+                "rules.Succession." + method,
+                call -> {
+                    if (!predicts) {
+                        action.accept(
+                                unbounded.computeIfAbsent(
+                                        (Succession) call.target, _ -> newTwin(call)),
+                                call);
+                    }
+                });
+    }
+
+    private static Succession newTwin(HookedCall call) {
+        Plan plan = call.daemon.world.plan;
+        return new Succession(
+                plan.names(), call.field("wish", Succession.Wish.class), plan.limits());
+    }
+
+    private static ClusterRecord withoutBound(ClusterRecord record) {
+        return record.with(
+                new WalBound(record.bound().systemId(), WalBound.NONE.confirmed(), 0), Set.of());
+    }
+
+    private static void failoverStep(Succession twin, HookedCall call) {
+        World world = call.daemon.world;
+        var step = (Succession.Step) call.result;
+        call.daemon.log("for " + call.field("wish", Succession.Wish.class).lost() + ": " + step);
+        if (world.checker.expectsNoAlarm()) {
+            world.checker.requireSameStep(
+                    step,
+                    twin.next(
+                            call.argument(Duration.class),
+                            call.argument(ClusterView.class),
+                            call.reports()));
+        }
+        if (step instanceof Succession.Step.CutOff || step instanceof Succession.Step.Promote) {
+            world.faults.failoverUnderWay();
+        }
+    }
+
+    private static void promotionOrdered(HookedCall call) {
+        Map<?, ?> reports = call.field("reports", Map.class);
+        var wish =
+                Internals.field(
+                        call.field("succession", Succession.class), "wish", Succession.Wish.class);
+        boolean isSilent = reports.get(wish.lost()) instanceof Report lost && !lost.answers();
+        call.daemon.world.checker.ordersPromotion(
+                (Report) reports.get(call.argument(Integer.class)),
+                isSilent && wish.lastPrimary().backend() == wish.lost()
+                        ? wish.lastPrimary()
+                        : Report.unknown(-1));
+    }
+
+    private static void upkeepStep(HookedCall call) {
+        Checker checker = call.daemon.world.checker;
+        Report own = call.argument(Report.class);
+        call.daemon.trouble = ((Upkeep) call.target).trouble();
+        checker.reported(own.backend(), call.daemon.trouble);
+        var step = (Upkeep.Step) call.result;
+        call.daemon.acts = step != Upkeep.Step.REST;
+        if (call.daemon.acts) {
+            call.daemon.log(
+                    step
+                            + " as "
+                            + own.state()
+                            + " at record "
+                            + own.position().offset() / Branch.RECORD_BYTES
+                            + " of timeline "
+                            + own.timeline());
+        }
+        if (step == Upkeep.Step.START || step == Upkeep.Step.START_HELD_BACK) {
+            checker.startedByKeeper(own.backend());
+        } else if (step == Upkeep.Step.ATTACH) {
+            checker.keeperAsksToAttach(own.backend());
+        }
+    }
+
+    private static void synchronousStep(HookedCall call) {
+        call.daemon.world.checker.reported(
+                call.daemon.host.id, ((SynchronousSet) call.target).senders().warning());
+        if (call.result instanceof SynchronousSet.Step.Configure step) {
+            call.daemon.log(step.toString());
+        }
+    }
+}

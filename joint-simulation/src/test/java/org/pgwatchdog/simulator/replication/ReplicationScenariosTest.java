@@ -1,0 +1,158 @@
+package org.pgwatchdog.simulator.replication;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.pgwatchdog.replication.rules.Report;
+import org.pgwatchdog.replication.rules.SynchronousMode;
+import org.pgwatchdog.replication.rules.Trouble;
+
+/// Scenarios for three hosts without a cluster record or fencing, where only the comparison of the servers protects the data. Each keeps
+/// all promises, and breaks one if its rule is removed. A is the first primary, and B and C are its standbys. Times are milliseconds.
+@Tag("slow")
+final class ReplicationScenariosTest {
+    private static final long FAILOVER = 40_000;
+
+    private JointRun run;
+    private World world;
+    private SimPostgres a;
+    private SimPostgres b;
+    private SimPostgres c;
+
+    @Test
+    void theSuccessorFetchesTheCommitsOfADetachedStandby() {
+        reveals(
+                Mutant.PROMOTES_WITHOUT_CATCHING_UP,
+                1,
+                () -> {
+                    run.pass(100_000);
+                    world.cluster.detach(c.id);
+                    leaveBehind(b);
+                    loseForAWhile(a);
+                });
+    }
+
+    @Test
+    void aFailoverWaitsForTheStandbyThatHasConfirmedTheLastCommits() {
+        reveals(
+                Mutant.IGNORES_SYNCHRONOUS_STANDBYS,
+                1,
+                () -> {
+                    leaveBehind(b);
+                    c.misconfiguredUntil = world.now() + FAILOVER;
+                    c.crash();
+                    loseForAWhile(a);
+                });
+    }
+
+    @Test
+    void aStandbyThatWasPromotedByMistakeIsNotAhead() {
+        reveals(
+                Mutant.RANKS_BY_TIMELINE_NUMBER,
+                1,
+                () -> {
+                    c.strayOff();
+                    run.pass(1000);
+                    loseForAWhile(a);
+                });
+    }
+
+    @Test
+    void aStandbyThatWasFoundAheadOfThePrimaryIsNotPromoted() {
+        reveals(
+                Mutant.PROMOTES_DESPITE_A_KNOWN_PROBLEM,
+                0,
+                () -> {
+                    c.strayOff();
+                    c.configureSource(Report.Receiver.NOBODY, false);
+                    run.passUntil(() ->
+                            c.host.daemon.orElseThrow().trouble.code()
+                                    == Trouble.Code.AHEAD_OF_PRIMARY);
+                    loseForAWhile(a);
+                });
+    }
+
+    @Test
+    void aSlowPromotionIsNotFollowedByASecondOne() {
+        reveals(
+                Mutant.OVERLOOKS_A_PROMOTION,
+                0,
+                () -> {
+                    b.promotesFrom = world.now() + 25_000;
+                    c.promotesFrom = b.promotesFrom;
+                    loseForAWhile(a);
+                });
+    }
+
+    @Test
+    void aRewindDoesNotBeginAfterThePrimaryWasLost() {
+        reveals(
+                Mutant.BELIEVES_AN_OLD_REPORT_OF_THE_PRIMARY,
+                0,
+                () -> {
+                    a.write(5);
+                    loseForAWhile(a);
+                    run.passUntil(() ->
+                            world.story.stream()
+                                    .anyMatch(line -> line.endsWith(SimRepair.DRY_RUN)));
+                    loseForAWhile(world.databases.get(world.cluster.primary()));
+                });
+    }
+
+    @Test
+    void aStandbyThatAnOperatorHasDetachedStaysDetached() {
+        reveals(
+                Mutant.ATTACHES_WHATEVER_STREAMS,
+                0,
+                () -> {
+                    run.pass(100_000);
+                    c.receivesFrom = world.now() + 30_000;
+                    run.pass(20_000);
+                    world.cluster.detach(c.id);
+                });
+    }
+
+    private void leaveBehind(SimPostgres standby) {
+        standby.receivesFrom = world.now() + 2500;
+        run.pass(2000);
+    }
+
+    private void loseForAWhile(SimPostgres server) {
+        world.faults.powerOff(server);
+        run.pass(FAILOVER);
+        world.faults.powerOn(server);
+    }
+
+    /// @param confirmations zero for asynchronous replication
+    private void reveals(Mutant mutant, int confirmations, Runnable scenario) {
+        assertThat(play(Mutant.NONE, confirmations, scenario)).isEmpty();
+        assertThat(play(mutant, confirmations, scenario).orElse("")).startsWith(mutant.complaint);
+    }
+
+    private Optional<String> play(Mutant mutant, int confirmations, Runnable scenario) {
+        var plan =
+                new Plan(
+                        3,
+                        confirmations,
+                        true,
+                        List.of(0, 1, 2),
+                        false,
+                        false,
+                        false,
+                        -1,
+                        SynchronousMode.OFF,
+                        false);
+        world = new World(Long.getLong("joint.seed", 0), mutant, _ -> plan);
+        run = new JointRun(world);
+        a = world.databases.get(0);
+        b = world.databases.get(1);
+        c = world.databases.get(2);
+        return world.run(() -> {
+            run.pass(15_000);
+            scenario.run();
+        });
+    }
+}

@@ -1,0 +1,776 @@
+package org.pgwatchdog.simulator.replication;
+
+import static org.pgwatchdog.simulator.replication.Branch.RECORD_BYTES;
+
+import java.util.Arrays;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.pgwatchdog.replication.report.LastCheckpoint;
+import org.pgwatchdog.replication.report.Measurements;
+import org.pgwatchdog.replication.rules.Details;
+import org.pgwatchdog.replication.rules.Details.Flag;
+import org.pgwatchdog.replication.rules.Report;
+import org.pgwatchdog.replication.rules.Report.Activity;
+import org.pgwatchdog.replication.rules.Report.Receiver;
+import org.pgwatchdog.replication.rules.Report.State;
+import org.pgwatchdog.replication.rules.Slots;
+import org.pgwatchdog.replication.rules.SynchronousSet;
+import org.pgwatchdog.replication.rules.Trouble;
+import org.pgwatchdog.replication.rules.WalHistory;
+
+/// A model of one PostgreSQL server: its log, its receiver, its slots, and the clients that commit on it. Positions count records.
+final class SimPostgres {
+    /// How much log it keeps behind a checkpoint without a slot.
+    static final long KEPT = 150;
+
+    /// How many clients may wait for a confirmation.
+    private static final long CLIENTS = 20;
+
+    static final String SYSTEM_ID = "7000";
+    static final int VERSION = 17;
+    static final long MAX_CONNECTIONS = 100;
+
+    /// Stands for no record.
+    static final long NEVER = Long.MAX_VALUE;
+
+    final int id;
+    final SimHost host;
+    private final World world;
+
+    /// For each standby with a slot, the record from which the log is kept.
+    final SortedMap<Integer, Long> slots = new TreeMap<>();
+
+    final SimSynchronousCommit synchronous;
+
+    Phase phase = Phase.RUNNING;
+    Branch branch;
+    long end = 10;
+    long replayed = end;
+    long oldest;
+
+    /// Whether it runs, or will start, as a standby.
+    boolean standby;
+
+    /// Whether clients have been led to it as the primary.
+    boolean hasClients;
+
+    boolean damaged;
+    boolean diskFull;
+    boolean refusesRewind;
+
+    /// A former primary that starts without `primary_conninfo` and `restore_command`.
+    boolean isolated;
+
+    /// Whether pgwatchdog has stopped it, in order to start it again.
+    boolean awaitsRestart;
+
+    /// Until then a query blocks its replay.
+    long blockedUntil;
+
+    /// Until then its configuration has a misspelled parameter: reloads are ignored, and a start fails.
+    long misconfiguredUntil;
+
+    /// Until then writes to its WAL do not complete.
+    long stalledUntil;
+
+    /// Whether replay has paused because the primary has a higher `max_connections`.
+    boolean needsRestart;
+
+    /// Whether it crashed with so many open subtransactions that, as a standby, it accepts no connections before it has
+    /// received new WAL.
+    boolean overflowed;
+
+    boolean checkpointDue;
+    int source = Receiver.NOBODY;
+
+    /// Whether its `standby.signal` says that fencing may resume it as the primary.
+    boolean heldBack;
+
+    /// Whether a permit limits it. It does not before the first one, or after its daemon and the guard have ended.
+    boolean fenced;
+
+    /// From then on it is suspended if it is a primary.
+    long permittedUntil = Long.MAX_VALUE;
+
+    /// How often it has been started.
+    int starts = 1;
+
+    /// How often its WAL receiver has tried to connect. The number identifies the current connection.
+    int connections;
+
+    /// Until then its WAL receiver stays connected, but receives nothing.
+    long receivesFrom;
+
+    /// Until then its WAL receiver does not try to connect.
+    long connectsFrom;
+
+    /// Whether it has not been started since a restore.
+    private boolean restored;
+
+    private boolean wroteItsWal;
+    private boolean usesSlot;
+    private boolean streaming;
+    long checkpoint = end;
+
+    /// The highest timeline of which it has a history file.
+    int newestKnown = 1;
+
+    /// The highest timeline ID that its next promotion must not use. A start removes the reservation.
+    int reservedTimeline;
+
+    /// A record in its unreplayed WAL that the disk has damaged.
+    long invalidRecord = NEVER;
+
+    /// The record after which replay pauses because of a recovery target.
+    long recoveryTarget = NEVER;
+
+    /// Whether `pg_wal_replay_pause()` is in effect.
+    boolean paused;
+
+    /// Until then it replays more slowly than the primary writes.
+    long replaysSlowlyUntil;
+
+    /// Until then a promotion does not finish.
+    long promotesFrom;
+
+    /// What `pg_last_wal_receive_lsn()` returns; zero if no WAL receiver has run since the start.
+    private long received;
+
+    private int sourceInFile = Receiver.NOBODY;
+    private boolean slotInFile;
+
+    /// The server to which its WAL receiver has last connected.
+    private int connectedTo = Receiver.NOBODY;
+
+    /// Whether the source has changed since. The startup process stops the WAL receiver only when it needs more WAL.
+    private boolean sourceChanged;
+
+    /// Whether its WAL receiver is connected to a primary that has no more WAL of this timeline, and waits for instructions.
+    private boolean receiverIdles;
+
+    private long answersFrom;
+
+    private long promotedAt = Long.MAX_VALUE;
+
+    enum Phase {
+        RUNNING,
+        STOPPED,
+        CRASHED
+    }
+
+    /// A copy of the data directory.
+    record Backup(
+            Branch branch,
+            long end,
+            long checkpoint,
+            long oldest,
+            int newestKnown,
+            boolean standby,
+            boolean isolated,
+            int source,
+            boolean usesSlot,
+            Map<Integer, Long> slots,
+            String synchronousNames) {}
+
+    SimPostgres(World world, SimHost host, Branch branch) {
+        this.world = world;
+        this.host = host;
+        this.id = host.id;
+        this.branch = branch;
+        this.synchronous =
+                new SimSynchronousCommit(
+                        world,
+                        this,
+                        world.plan.isManaged()
+                                ? SynchronousSet.standbySetting(
+                                        id, world.plan.limits(), world.plan.names())
+                                : world.synchronousNames);
+    }
+
+    boolean answers() {
+        return phase == Phase.RUNNING
+                && world.now() >= answersFrom
+                && !(standby && overflowed)
+                && !isSuspended();
+    }
+
+    boolean runs() {
+        return phase == Phase.RUNNING;
+    }
+
+    /// The end of its WAL as SQL and its WAL senders see it. After a restart, that excludes the unreplayed WAL.
+    long position() {
+        return Math.max(received, replayed);
+    }
+
+    /// The last record before any damage.
+    long validEnd() {
+        return Math.min(end, invalidRecord - 1);
+    }
+
+    /// Whether its startup process finds no further valid record.
+    boolean waitsForWal() {
+        return replayed >= validEnd() && !isPaused();
+    }
+
+    private boolean isPaused() {
+        return standby && (paused || needsRestart || replayed >= recoveryTarget);
+    }
+
+    boolean isSlotActive(int consumer) {
+        SimPostgres other = world.databases.get(consumer);
+        return other.streamsFrom(id) && other.usesSlot;
+    }
+
+    boolean isSuspended() {
+        return isPrimary() && world.now() >= permittedUntil;
+    }
+
+    boolean isBlocked() {
+        return standby && world.now() < blockedUntil && replayed < end;
+    }
+
+    boolean isMisconfigured() {
+        return world.now() < misconfiguredUntil;
+    }
+
+    boolean isPrimary() {
+        return phase == Phase.RUNNING && !standby;
+    }
+
+    boolean isPromoting() {
+        return promotedAt != Long.MAX_VALUE;
+    }
+
+    boolean streamsFrom(int other) {
+        return streaming && connectedTo == other;
+    }
+
+    /// Whether it is replaying more WAL than it receives in a moment.
+    boolean replaysBacklog() {
+        return runs() && standby && !isPaused() && validEnd() - replayed > CLIENTS;
+    }
+
+    boolean streams() {
+        return streaming;
+    }
+
+    /// Whether its log begins with that one.
+    boolean has(Branch other, long length) {
+        return length <= end && branch.at(length).equals(other.at(length));
+    }
+
+    /// A tenth of a second passes.
+    void tick() {
+        if (phase != Phase.RUNNING || host.isFrozen() || isSuspended()) {
+            streaming = false;
+            return;
+        }
+        synchronous.takeUp();
+        if (standby) {
+            if (!isBlocked() && !isPaused()) {
+                int records =
+                        world.now() < replaysSlowlyUntil
+                                ? world.chance.below(4) / 3
+                                : world.chance.below(12);
+                replayed = Math.min(Math.min(validEnd(), recoveryTarget), replayed + records);
+                streaming &= !sourceChanged;
+            }
+            receive();
+            if (world.now() >= promotedAt && (waitsForWal() || replayed >= recoveryTarget)) {
+                beginTimeline();
+            }
+        } else if (world.now() >= stalledUntil && answers() && world.cluster.hasClients(this)) {
+            commit();
+        }
+        if (world.chance.below(50) == 0 && !(standby && world.now() < world.recoversSlowlyUntil)) {
+            writeCheckpoint();
+        }
+    }
+
+    void writeCheckpoint() {
+        checkpoint = replayed;
+        checkpointDue = false;
+        long needed = slots.values().stream().reduce(checkpoint - KEPT, Math::min);
+        oldest = Math.max(oldest, needed);
+    }
+
+    /// Appends commit records to the WAL of a primary.
+    void write(long commits) {
+        end += commits;
+        replayed = end;
+    }
+
+    private void writeOtherRecord() {
+        write(1);
+        branch.otherRecords.add(end);
+    }
+
+    void switchWal() {
+        while (end % Branch.SEGMENT != 0) {
+            writeOtherRecord();
+        }
+    }
+
+    private void commit() {
+        Plan plan = world.plan;
+        if (plan.isManaged()) {
+            world.checker.acknowledged(this, synchronous.acknowledged());
+        } else if (plan.confirmations() > 0) {
+            long[] confirmed = new long[plan.any() ? plan.size() : plan.confirmations()];
+            int count = 0;
+            for (int listed : plan.listed()) {
+                SimPostgres one = world.databases.get(listed);
+                if (count < confirmed.length && one.streamsFrom(id) && one.canReceiveFrom(this)) {
+                    confirmed[count++] = one.end;
+                }
+            }
+            Arrays.sort(confirmed);
+            world.checker.acknowledged(this, confirmed[confirmed.length - plan.confirmations()]);
+        }
+        if (plan.confirmations() == 0
+                || world.commitsLocally
+                || end < Math.max(branch.fork, branch.acknowledged) + CLIENTS) {
+            write(world.chance.below(3));
+        }
+    }
+
+    boolean canReceiveFrom(SimPostgres other) {
+        return host.carriesReplication()
+                && other.host.carriesReplication()
+                && !host.isSeparatedFrom(other.host)
+                && other.answers();
+    }
+
+    /// A receiver starts only when all that is there has been replayed.
+    private void receive() {
+        if (waitsForWal() && received >= invalidRecord) {
+            // The startup process stops each new WAL receiver before it has sent that record again.
+            streaming = false;
+            return;
+        }
+        if (!streaming) {
+            if (source < 0 || isolated || !waitsForWal() || world.now() < connectsFrom) {
+                return;
+            }
+            connectedTo = source;
+            sourceChanged = false;
+            connections++;
+        }
+        SimPostgres from = world.databases.get(connectedTo);
+        boolean connects = canReceiveFrom(from);
+        if (connects) {
+            newestKnown = Math.max(newestKnown, from.branch.number);
+        }
+        // Streaming begins at the start of a WAL segment, so a standby that is ahead can connect.
+        boolean ahead =
+                from.branch.isRewrite() && from.branch.number == branch.number && end > from.end;
+        streaming =
+                connects
+                        && (ahead || from.has(branch, end))
+                        && from.synchronous.cloned != id
+                        && end >= from.oldest
+                        && (!usesSlot || from.slots.containsKey(id));
+        receiverIdles = !streaming && connects && isAcceptedDespiteDivergence(from);
+        if (!streaming) {
+            if (receiverIdles) {
+                from.synchronous.reportOnce(this);
+            }
+            connectsFrom = world.now() + 5000;
+            return;
+        }
+        invalidRecord = replayed + 1 == invalidRecord ? NEVER : invalidRecord;
+        received = end;
+        if (ahead || world.now() < receivesFrom) {
+            return;
+        }
+        long available = Math.max(end, Math.min(from.position(), from.validEnd()));
+        end = Math.min(available, end + world.chance.below(host.isSlow() ? 2 : 10));
+        received = end;
+        branch = from.branch.at(end);
+        overflowed = false;
+        wroteItsWal = false;
+        if (usesSlot) {
+            from.slots.put(id, end);
+        }
+    }
+
+    /// A WAL sender compares only the start of the requested segment with the switch point.
+    private boolean isAcceptedDespiteDivergence(SimPostgres from) {
+        long start = (replayed - replayed % Branch.SEGMENT) * RECORD_BYTES;
+        return from.isPrimary()
+                && !from.has(branch, end)
+                && (!usesSlot || from.slots.containsKey(id))
+                && from.branch.ends().stream()
+                        .anyMatch(it -> it.timeline() == branch.number && it.offset() >= start);
+    }
+
+    /// Gives it a source as pgwatchdog does on its host, which ends an isolation.
+    void receiveFrom(int other, boolean withSlot) {
+        if (other >= 0) {
+            heldBack = false;
+        }
+        if (isolated && other >= 0) {
+            world.checker.released(this, world.databases.get(other));
+            endIsolation();
+        }
+        if (!isolated) {
+            configureSource(other, withSlot);
+        }
+    }
+
+    void endIsolation() {
+        if (isolated) {
+            isolated = false;
+            wroteItsWal = false;
+        }
+    }
+
+    /// Changes `primary_conninfo` and reloads.
+    void configureSource(int other, boolean withSlot) {
+        sourceInFile = other;
+        slotInFile = withSlot;
+        reload();
+        if (other < 0) {
+            world.checker.cutOff(this);
+        }
+    }
+
+    /// `ALTER SYSTEM RESET ALL`, without a reload.
+    void resetAll() {
+        sourceInFile = Receiver.NOBODY;
+        slotInFile = false;
+        synchronous.inFile = "";
+    }
+
+    void reload() {
+        if (!isMisconfigured()) {
+            sourceChanged |= source != sourceInFile || usesSlot != slotInFile;
+            streaming &= !(sourceChanged && waitsForWal());
+            source = sourceInFile;
+            usesSlot = slotInFile;
+            connectsFrom = 0;
+            synchronous.reload();
+        }
+    }
+
+    /// Terminates its WAL receiver.
+    void disconnect() {
+        receiverIdles = false;
+        streaming = false;
+    }
+
+    void resumeReplay() {
+        paused = false;
+        if (needsRestart) {
+            crash();
+        } else if (replayed >= recoveryTarget) {
+            promote();
+        }
+    }
+
+    void makeSlot(int backend) {
+        slots.putIfAbsent(backend, checkpoint);
+    }
+
+    /// `pg_promote`, without waiting.
+    void promote() {
+        if (runs() && standby && !isPromoting()) {
+            endIsolation();
+            paused = false;
+            needsRestart = false;
+            promotedAt = Math.max(promotesFrom, world.now() + world.chance.between(50, 900));
+        }
+    }
+
+    private void beginTimeline() {
+        branchOff();
+        world.log(
+                "backend "
+                        + id
+                        + " begins timeline "
+                        + branch.number
+                        + " after record "
+                        + branch.fork);
+        world.checker.promoted(this);
+        world.checker.requireOneWriter();
+        world.faults.promoted(this);
+    }
+
+    private void branchOff() {
+        end = replayed;
+        received = 0;
+        invalidRecord = NEVER;
+        recoveryTarget = NEVER;
+        newestKnown = Math.max(newestKnown, reservedTimeline);
+        newestKnown =
+                Math.max(
+                                newestKnown,
+                                world.archived.stream().mapToInt(one -> one.number).max().orElse(0))
+                        + 1;
+        branch = new Branch(newestKnown, branch.at(end), end);
+        if (world.plan.archive() && world.now() >= world.archiveFailsUntil) {
+            world.archived.add(branch);
+        }
+        writeOtherRecord();
+        standby = false;
+        heldBack = false;
+        streaming = false;
+        overflowed = false;
+        checkpointDue = true;
+        promotedAt = Long.MAX_VALUE;
+    }
+
+    /// An operator promotes it by mistake, notices, and restarts it as a standby. `primary_conninfo` stays as it was.
+    void strayOff() {
+        branchOff();
+        branch.stray = true;
+        world.checker.strayed(branch);
+        standby = true;
+    }
+
+    void crash() {
+        if (phase == Phase.RUNNING) {
+            halt(Phase.CRASHED);
+        }
+    }
+
+    /// A primary writes a last checkpoint, and sends all to the standbys that stream.
+    void stop() {
+        if (phase != Phase.RUNNING) {
+            return;
+        }
+        if (!standby) {
+            writeOtherRecord();
+            for (SimPostgres other : world.databases) {
+                if (other.streamsFrom(id) && other.canReceiveFrom(this)) {
+                    other.end = end;
+                    other.received = end;
+                    other.branch = branch;
+                }
+            }
+        }
+        checkpoint = replayed;
+        halt(Phase.STOPPED);
+    }
+
+    private void halt(Phase next) {
+        phase = next;
+        disconnect();
+        promotedAt = Long.MAX_VALUE;
+        blockedUntil = 0;
+        needsRestart = false;
+        paused = false;
+        received = 0;
+        reservedTimeline = 0;
+    }
+
+    /// Starts it unless it cannot, and says whether it runs.
+    boolean start(boolean asStandby) {
+        return start(asStandby, true);
+    }
+
+    /// Starts it as pgwatchdog does, which tries again without the archive.
+    boolean startAsStandby() {
+        recoveryTarget = NEVER;
+        return start(true, true) || start(true, false);
+    }
+
+    private boolean start(boolean asStandby, boolean withArchive) {
+        if ((phase == Phase.STOPPED || phase == Phase.CRASHED) && !damaged) {
+            if (asStandby) {
+                markStandby();
+            }
+            hasClients &= !standby;
+            if (!diskFull && !isMisconfigured() && !(withArchive && refusesArchivedTimeline())) {
+                awaitsRestart = false;
+                starts++;
+                if (restored && !standby) {
+                    branch = new Branch(branch.number, branch, end);
+                }
+                restored = false;
+                reload();
+                synchronous.restart();
+                phase = Phase.RUNNING;
+                replayed = standby ? Math.max(checkpoint, replayed - 100) : end;
+                replaysSlowlyUntil =
+                        Math.max(
+                                replaysSlowlyUntil,
+                                Math.min(
+                                        world.now() + 10_000,
+                                        isolated ? 0 : world.recoversSlowlyUntil));
+                answersFrom = world.now() + world.chance.between(100, 3000);
+                connectsFrom = 0;
+            }
+        }
+        return phase == Phase.RUNNING;
+    }
+
+    /// Has a former primary start as a standby that fencing may resume.
+    void holdBack() {
+        heldBack |= !standby;
+        markStandby();
+    }
+
+    void markStandby() {
+        isolated |= !standby && world.mutant != Mutant.STARTS_A_FORMER_PRIMARY_WITH_THE_ARCHIVE;
+        wroteItsWal |= !standby;
+        standby = true;
+    }
+
+    /// A standby heads for the latest timeline in the archive. It refuses to start if it has replayed WAL beyond that timeline's
+    /// switch point, but the control file of a former primary does not show how far its data pages have come.
+    private boolean refusesArchivedTimeline() {
+        if (!standby || isolated || world.archived.isEmpty()) {
+            return false;
+        }
+        Branch latest = world.archived.getLast();
+        boolean diverged = !latest.stray && !latest.at(end).equals(branch.at(end));
+        if (diverged && wroteItsWal && checkpoint <= latest.fork) {
+            world.checker.replaysUncompared(this);
+        }
+        return diverged
+                && latest.isOrFollows(world.checker.current())
+                && !latest.at(replayed).equals(branch.at(replayed));
+    }
+
+    /// What a rewind or a copy leaves: the WAL of that backup with any continuation that the server had, and no slots.
+    void becomeCopyOf(SimPostgres primary, Backup backup) {
+        end = branch.equals(backup.branch) ? Math.max(end, backup.end) : backup.end;
+        branch = backup.branch;
+        checkpoint = backup.checkpoint;
+        oldest = checkpoint;
+        invalidRecord = NEVER;
+        newestKnown = branch.number;
+        slots.clear();
+        heldBack = false;
+        damaged = false;
+        isolated = false;
+        wroteItsWal = false;
+        overflowed = false;
+        replayed = checkpoint;
+        standby = true;
+        phase = Phase.CRASHED;
+        receiveFrom(primary.id, true);
+    }
+
+    Backup backUp() {
+        return new Backup(
+                branch,
+                end,
+                checkpoint,
+                oldest,
+                newestKnown,
+                standby,
+                isolated,
+                source,
+                usesSlot,
+                Map.copyOf(slots),
+                synchronous.running);
+    }
+
+    /// Replaces the data directory of a server that is not running.
+    void restore(Backup backup) {
+        world.log("FAULT backend " + id + " is set back from record " + end + " to " + backup.end);
+        branch = backup.branch;
+        end = backup.end;
+        checkpoint = backup.checkpoint;
+        replayed = checkpoint;
+        oldest = backup.oldest;
+        newestKnown = backup.newestKnown;
+        standby = backup.standby;
+        isolated = backup.isolated;
+        wroteItsWal = isolated;
+        sourceInFile = backup.source;
+        slotInFile = backup.usesSlot;
+        invalidRecord = NEVER;
+        slots.clear();
+        slots.putAll(backup.slots);
+        synchronous.inFile = backup.synchronousNames;
+        heldBack = false;
+        damaged = false;
+        overflowed = false;
+        restored = true;
+        world.checker.restored(this);
+    }
+
+    WalHistory history() {
+        return new WalHistory(branch.ends(), oldest * RECORD_BYTES);
+    }
+
+    /// What SQL finds out.
+    Report answer() {
+        if (!answers()) {
+            return Report.of(id, State.UNKNOWN);
+        }
+        Activity activity =
+                streaming
+                        ? Activity.STREAMING
+                        : (replaysFiles() || (receiverIdles && !sourceChanged))
+                                ? Activity.BUSY
+                                : Activity.ABSENT;
+        Receiver receiver =
+                standby
+                        ? new Receiver(
+                                isolated ? Receiver.NOBODY : source,
+                                activity,
+                                usesSlot ? Slots.of(id) : "",
+                                usesSlot && !isolated)
+                        : Receiver.NONE;
+        long position = position();
+        List<Report.Slot> kept =
+                slots.entrySet().stream()
+                        .map(slot ->
+                                new Report.Slot(
+                                        Slots.of(slot.getKey()),
+                                        isSlotActive(slot.getKey()),
+                                        Math.max(0, position - slot.getValue()) * RECORD_BYTES,
+                                        false))
+                        .toList();
+        return new Report(
+                id,
+                standby ? State.STANDBY : State.PRIMARY,
+                SYSTEM_ID,
+                branch.positionOf(position),
+                new Report.Server(
+                        VERSION, replayed * RECORD_BYTES, receiver, synchronous.running, kept),
+                Trouble.NONE,
+                details());
+    }
+
+    private boolean replaysFiles() {
+        return standby && received == 0 && !waitsForWal();
+    }
+
+    private Details details() {
+        Map<Flag, Boolean> flags = new EnumMap<>(Flag.class);
+        flags.put(Flag.REPLAY_BLOCKED, isBlocked());
+        flags.put(Flag.REPLAY_PAUSED, isPaused());
+        flags.put(Flag.REPLAYS_FILES, replaysFiles());
+        flags.put(Flag.RECOVERY_TARGET, standby && recoveryTarget != NEVER);
+        flags.put(Flag.USES_ARCHIVE, standby && !isolated && world.plan.archive());
+        flags.put(Flag.RELOAD_FAILS, isMisconfigured());
+        flags.put(Flag.WRITING_WAL, !standby && world.now() < stalledUntil);
+        flags.put(Flag.CHECKPOINT_DUE, !standby && checkpointDue);
+        flags.put(Flag.CHECKPOINTER_BUSY, standby && synchronous.isCheckpointerBusy());
+        flags.put(Flag.COMMITS_LOCALLY, world.commitsLocally);
+        flags.values().removeIf(set -> !set);
+        return new Details(
+                        branch.at(position()).ends(),
+                        isolated ? Receiver.NOBODY : source,
+                        List.copyOf(flags.keySet()),
+                        Map.of("max_connections", Long.toString(MAX_CONNECTIONS)),
+                        List.of())
+                .with(
+                        Measurements.NONE.with(
+                                new LastCheckpoint(
+                                        checkpoint * RECORD_BYTES, checkpoint * RECORD_BYTES)))
+                .with(
+                        isMisconfigured()
+                                ? new Trouble(Trouble.Code.CONFIGURATION_ERROR, "a typo", "")
+                                : Trouble.NONE);
+    }
+}
