@@ -396,6 +396,10 @@ final class Failover {
     private void catchUp(int backend, int source) {
         Report goal = Objects.requireNonNull(reports.get(source));
         Report before = Objects.requireNonNull(reports.get(backend));
+        FullRecord next = record.beforeCatchUpOf(before);
+        if (!next.equals(record) && databases.records().replace(record, next).equals(next)) {
+            use(next, epoch);
+        }
         boolean accepted = heard(send(Order.of(Order.Kind.CATCH_UP, backend, source)));
         if (accepted && Polling.until(CATCH_UP, () -> databases.look(backend).hasAllOf(goal))) {
             notes.add("it fetched the missing WAL from backend " + source);

@@ -3,6 +3,8 @@ package org.pgwatchdog.replication.epoch;
 import java.util.Collections;
 import java.util.Map;
 import java.util.TreeMap;
+import org.pgwatchdog.database.WalPosition;
+import org.pgwatchdog.replication.report.WalEnd;
 import org.pgwatchdog.replication.rules.ClusterRecord;
 import org.pgwatchdog.replication.rules.Report;
 import org.pgwatchdog.replication.rules.WalBound;
@@ -53,6 +55,18 @@ public record FullRecord(
     /// @param server a report that is newer than this version
     public FullRecord verifiedBy(Report server) {
         return next(promotions.with(epoch().verifiedBy(server)));
+    }
+
+    /// Returns the version to store before this standby fetches WAL from another standby. It confirms none of that WAL, which must not
+    /// keep it from being rewound later. The required position already covers all that it has confirmed.
+    public FullRecord beforeCatchUpOf(Report standby) {
+        WalPosition end = WalEnd.of(standby);
+        Map<Integer, Long> confirmers = new TreeMap<>(promotions.confirmers());
+        if (end.timeline() == epoch().required().timeline()
+                && end.offset() <= epoch().required().offset()) {
+            confirmers.remove(standby.backend(), end.timeline());
+        }
+        return next(new Promotions(epoch(), promotions.superseded(), confirmers));
     }
 
     /// Returns the version that has epochs if all members support them, and none otherwise. They do not begin during a failover.

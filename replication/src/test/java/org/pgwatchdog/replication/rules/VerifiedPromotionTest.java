@@ -145,6 +145,18 @@ final class VerifiedPromotionTest {
     }
 
     @Test
+    void walFromACatchUpDoesNotCountAsConfirmed() {
+        FullRecord chosen = choose(SUCCESSOR, silent(0), SUCCESSOR, cutOff(2, 1, 150));
+        Report further = cutOff(2, 1, 210);
+
+        assertThat(chosen.beforeCatchUpOf(cutOff(2, 1, 150)).promotions().mayHaveConfirmed(further))
+                .isFalse();
+        assertThat(chosen.beforeCatchUpOf(further).promotions().mayHaveConfirmed(further))
+                .as("it has received WAL since the choice")
+                .isTrue();
+    }
+
+    @Test
     void onlyASwitchPointAtTheRequiredPositionIsStored() {
         FullRecord chosen = choose(SUCCESSOR, silent(0), SUCCESSOR, cutOff(2, 1, 150));
 
