@@ -2,6 +2,7 @@ package org.pgwatchdog.replication;
 
 import java.io.IOException;
 import java.util.Optional;
+import org.pgwatchdog.command.time.Task;
 import org.pgwatchdog.database.Upstream;
 import org.pgwatchdog.replication.report.WalEnd;
 import org.pgwatchdog.replication.rules.ClusterView;
@@ -19,6 +20,8 @@ import org.slf4j.LoggerFactory;
 /// Takes the steps that [Upkeep] names for one database, and says in the events what it does. One thread.
 final class StandbyActions {
     private static final Logger LOG = LoggerFactory.getLogger(StandbyActions.class);
+
+    private static final String DETACHED = "is detached until it follows the primary";
 
     private final ReplicationPlan plan;
     private final Database database;
@@ -69,7 +72,7 @@ final class StandbyActions {
             case REWIND -> rewindRepair.rewind(basis);
             case COPY -> rebuild.run(basis, request);
             case ATTACH -> setAttached(true, "follows the primary, and is attached again");
-            case DETACH -> setAttached(false, "is detached until it follows the primary");
+            case DETACH -> detach();
             case RESTART -> {
                 tell(true, describeRestart(basis.own()));
                 unlessOutdated(basis, () -> database.restart(basis.own()));
@@ -340,6 +343,28 @@ final class StandbyActions {
                                 + " is dropped");
                 formerSlot = "";
             }
+        }
+    }
+
+    /// Detaching the cluster's primary is a failover, which may wait for this thread to start the server as a standby.
+    private void detach() throws StepFailure {
+        if (cluster.view().primary() == backend) {
+            toldSource = -1;
+            boolean _ =
+                    Task.tryRun(
+                            "detach-" + backend,
+                            1,
+                            () ->
+                                    cluster.setAttached(backend, false)
+                                            .ifPresentOrElse(
+                                                    why ->
+                                                            LOG.info(
+                                                                    "backend {} cannot be detached yet: {}",
+                                                                    backend,
+                                                                    why),
+                                                    () -> tell(true, DETACHED)));
+        } else {
+            setAttached(false, DETACHED);
         }
     }
 
