@@ -1,0 +1,65 @@
+package org.pgwatchdog.itest;
+
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import org.pgwatchdog.itest.net.Await;
+import org.pgwatchdog.itest.net.TestHosts;
+
+/// An application that commits a numbered row every few milliseconds through the virtual IP, so that even a short window has
+/// commits. It uses the table of [RowWriter].
+final class SteadyWriter implements AutoCloseable {
+    private static final Duration PAUSE = Duration.ofMillis(20);
+    private static final Duration RECONNECT = Duration.ofMillis(200);
+
+    private final TestHosts network;
+    private final Set<String> acknowledged = ConcurrentHashMap.newKeySet();
+    private final Thread thread = Thread.ofPlatform().daemon().unstarted(this::write);
+    private volatile boolean closed;
+    private int row;
+
+    SteadyWriter(TestHosts network) {
+        this.network = network;
+        thread.start();
+    }
+
+    private void write() {
+        while (!closed) {
+            network.client().call(Duration.ofDays(1), this::writeInOneSession);
+            Await.elapse(RECONNECT);
+        }
+    }
+
+    private boolean writeInOneSession() {
+        String url =
+                "jdbc:postgresql://"
+                        + network.vip()
+                        + ":9999/postgres?connectTimeout=2&socketTimeout=10";
+        try (Connection connection = DriverManager.getConnection(url, "app", "secret");
+                var statement = connection.createStatement()) {
+            while (!closed) {
+                statement.execute("INSERT INTO written VALUES (" + ++row + ")");
+                acknowledged.add(Integer.toString(row));
+                Await.elapse(PAUSE);
+            }
+            return true;
+        } catch (SQLException _) {
+            return false;
+        }
+    }
+
+    /// The numbers of the rows that have been acknowledged so far.
+    Set<String> acknowledged() {
+        return new HashSet<>(acknowledged);
+    }
+
+    @Override
+    public void close() {
+        closed = true;
+        Await.untilTrue("the end of the client", InstalledCluster.STEP, () -> !thread.isAlive());
+    }
+}
