@@ -114,15 +114,22 @@ final class Availability {
                 && world.checker.isNumberedBelowAnEarlierOne(recorded.branch)) {
             return Optional.of(Exemption.TIMELINE_IDS_ARE_OUT_OF_ORDER);
         }
-        if (isReadable(recorded)) {
-            boolean alone =
-                    recorded.isPrimary()
-                            && recorded.answers()
-                            && world.databases.stream()
-                                    .noneMatch(one -> one.streamsFrom(recorded.id));
-            return Optional.of(Exemption.STRICT_WITHOUT_STANDBY)
-                    .filter(_ -> alone && world.plan.synchronous() == SynchronousMode.STRICT);
-        }
+        boolean alone =
+                readable().count() == 1
+                        || (recorded.isPrimary()
+                                && recorded.answers()
+                                && world.databases.stream()
+                                        .noneMatch(one -> one.streamsFrom(recorded.id)));
+        return (isReadable(recorded) ? Optional.<Exemption>empty() : obstacleToReplacing(recorded))
+                .or(() ->
+                        Optional.of(Exemption.STRICT_WITHOUT_STANDBY)
+                                .filter(_ ->
+                                        alone
+                                                && world.plan.synchronous()
+                                                        == SynchronousMode.STRICT));
+    }
+
+    private Optional<Exemption> obstacleToReplacing(SimPostgres recorded) {
         if (readable().noneMatch(this::hasRequiredWal)) {
             return Optional.of(Exemption.REQUIRED_WAL_IS_MISSING);
         }

@@ -54,12 +54,18 @@ public interface ComparedServers {
         WalPosition replayed = WalEnd.positionAt(report, report.server().replayed());
         WalContents.Extent disk =
                 walContents(server).afterReplay(replayed, report.position().offset());
+        // A paused standby may also have a record of the background writer before the damage.
+        String damage =
+                (walContents(server).isIntact(replayed.offset(), disk.end()) ? "" : " damaged")
+                        + (disk.damaged() && !report.has(Flag.REPLAY_PAUSED)
+                                ? " at the next record"
+                                : "");
         return text
                 + ", replayed %s, on disk %s%s, source %d, receiver %s, %s"
                         .formatted(
                                 commitsUpTo(replayed, report.details().history()),
                                 commitsUpTo(disk.end(), disk.history()),
-                                disk.damaged() ? " (damaged)" : "",
+                                damage,
                                 report.receiver().source(),
                                 report.receiver().activity(),
                                 report.details().flags().stream()

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -12,6 +13,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.pgwatchdog.core.model.NodeId;
 import org.pgwatchdog.replication.epoch.FullCopy;
 import org.pgwatchdog.replication.rules.ClusterRecord;
+import org.pgwatchdog.replication.rules.SynchronousMode;
 import org.pgwatchdog.replication.rules.Trouble;
 import org.pgwatchdog.replication.rules.WalBound;
 import org.pgwatchdog.simulator.replication.SimPostgres.Backup;
@@ -325,6 +327,77 @@ final class JointScenariosTest {
         assertThat(play(Mutant.NONE, 3, scenario)).isEmpty();
     }
 
+    /// After its restart, the standby that has the last commits replays WAL of the previous timeline.
+    @Test
+    void aReplayingStandbyIsNotDismissed() {
+        reveals(
+                Mutant.DISMISSES_A_REPLAYING_STANDBY,
+                () -> {
+                    world.recoversSlowlyUntil = world.now() + 2 * FAILOVER;
+                    run.pass(10_000);
+                    a.write(5);
+                    a.crash();
+                    SimPostgres successor = awaitPromotion();
+                    SimPostgres other = successor.equals(b) ? c : b;
+                    await(() -> record().standbys().equals(Set.of(other.id)));
+                    other.replaysSlowlyUntil = world.recoversSlowlyUntil;
+                    run.passUntil(() ->
+                            record().standbys().contains(a.id)
+                                    && record().bound().isReachedBy(a.answer()));
+                    stall(2000, a);
+                    run.passUntil(() -> successor.branch.acknowledged > a.end);
+                    world.faults.powerOff(successor);
+                    other.crash();
+                    other.start(true);
+                    run.pass(2 * FAILOVER);
+                    world.faults.powerOn(successor);
+                });
+    }
+
+    /// The first successor is lost with much WAL, and the second one begins the same timeline ID at the same LSN.
+    @Test
+    void aTwinOfTheClustersTimelineIsNotPromoted() {
+        Runnable scenario =
+                () -> {
+                    world.archiveFailsUntil = Long.MAX_VALUE;
+                    a.stop();
+                    a.phase = SimPostgres.Phase.CRASHED;
+                    SimPostgres twin = awaitPromotion();
+                    twin.host.killDaemon();
+                    run.passUntil(twin::isPrimary);
+                    twin.write(1000);
+                    world.faults.powerOff(twin);
+                    run.awaitService(Checker.NOT_WELL, FAILOVER);
+                    SimPostgres second = world.databases.get(record().primary());
+                    assertThat(second.branch.positionOf(second.branch.fork + 1))
+                            .isEqualTo(twin.branch.positionOf(twin.branch.fork + 1));
+                    world.databases.get(3 - twin.id - second.id).replaysSlowlyUntil =
+                            world.now() + 2 * FAILOVER;
+                    run.pass(15_000);
+                    world.faults.powerOff(second);
+                    twin.holdBack();
+                    twin.start(true);
+                    world.faults.powerOn(twin);
+                    run.pass(2 * FAILOVER);
+                    world.faults.powerOn(second);
+                };
+        Plan plan =
+                new Plan(
+                        3,
+                        1,
+                        true,
+                        List.of(0, 1, 2),
+                        true,
+                        true,
+                        true,
+                        -1,
+                        SynchronousMode.ON,
+                        true);
+        assertThat(play(Mutant.NONE, plan, scenario)).isEmpty();
+        assertThat(play(Mutant.CONFUSES_TWIN_TIMELINES, plan, scenario).orElse(""))
+                .startsWith(Mutant.CONFUSES_TWIN_TIMELINES.complaint);
+    }
+
     @Test
     void theOnlyAttachedBackendIsReplacedAfterAShutdown() {
         Runnable scenario =
@@ -413,11 +486,15 @@ final class JointScenariosTest {
     }
 
     private Optional<String> play(Mutant mutant, int hosts, Runnable scenario) {
-        world = new World(SEED, mutant, _ -> Plan.scripted(hosts));
+        return play(mutant, Plan.scripted(hosts), scenario);
+    }
+
+    private Optional<String> play(Mutant mutant, Plan plan, Runnable scenario) {
+        world = new World(SEED, mutant, _ -> plan);
         run = new JointRun(world);
         a = world.databases.get(0);
         b = world.databases.get(1);
-        c = world.databases.get(Math.min(2, hosts - 1));
+        c = world.databases.get(Math.min(2, plan.size() - 1));
         return run.run(scenario);
     }
 

@@ -50,12 +50,10 @@ final class JointSeedsTest {
 
     @ParameterizedTest
     @CsvSource({
-        "DISMISSES_A_REPLAYING_STANDBY, 0",
-        "LETS_A_DIVERGED_STANDBY_CONNECT, 0",
+        "LETS_A_DIVERGED_STANDBY_CONNECT, 34",
         "PROMOTES_AT_A_RECOVERY_TARGET, 0",
         "PROMOTES_AT_A_DAMAGED_RECORD, 0",
-        "CONFUSES_TWIN_TIMELINES, 0",
-        "READS_ONLY_THE_RUNNING_SETTING, 0"
+        "READS_ONLY_THE_RUNNING_SETTING, 67"
     })
     void aLossOfRelease020IsCaught(Mutant mutant, long firstSeed) {
         Seeds.requireCaught(mutant, firstSeed, seed -> play(World.withWalFaults(seed, mutant)));
@@ -63,9 +61,9 @@ final class JointSeedsTest {
 
     @ParameterizedTest
     @CsvSource({
-        "LOSES_THE_RECORD_IN_A_POWER_FAILURE, 2",
-        "COMMITS_ALONE_WITHOUT_THE_RECORD, 1",
-        "IGNORES_THE_RECORD, 0",
+        "LOSES_THE_RECORD_IN_A_POWER_FAILURE, 0",
+        "COMMITS_ALONE_WITHOUT_THE_RECORD, 3",
+        "IGNORES_THE_RECORD, 36",
         "STORES_THE_RECORD_ON_ONE_HOST, 0",
         "ADDS_A_STANDBY_WITHOUT_THE_RECORD, 14",
         "DOES_NOT_WAIT_FOR_THE_CHECKPOINTER, 3"

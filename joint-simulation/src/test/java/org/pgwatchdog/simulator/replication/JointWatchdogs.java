@@ -159,7 +159,8 @@ final class JointWatchdogs {
                     && database.id == view.primary()
                     && database.isPrimary()
                     && database.answers()
-                    && !database.branch.equals(world.checker.current())) {
+                    && !database.branch.equals(world.checker.current())
+                    && hasLatestTerm()) {
                 database.hasClients = true;
                 world.checker.madePrimary(database);
             }
@@ -167,6 +168,12 @@ final class JointWatchdogs {
                 world.checker.decidedOn(database.id);
             }
         }
+    }
+
+    /// A leader that was frozen shows its former state until its core has taken a step.
+    private boolean hasLatestTerm() {
+        long term = leadingNode().map(node -> node.core.state().term()).orElse(-1L);
+        return nodes().stream().allMatch(node -> node.core.state().term() <= term);
     }
 
     void runUntil(long end) {

@@ -10,6 +10,7 @@ import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.function.BiPredicate;
 import java.util.function.UnaryOperator;
 import java.util.stream.LongStream;
@@ -160,16 +161,23 @@ final class Mutations {
         };
     }
 
-    /// These mutants behave like release 0.2.0, which had no epochs either.
+    /// These mutants behave like release 0.2.0. Some also remove the epochs, whose checks would prevent the loss in a second way.
     private static List<Hook> ofVerification(Mutant mutant) {
         Hook noEpochs = skipping("RecordStore.reviewFormat");
         Hook onlySql =
                 before(
                         "DiskPosition.ofIdleStandby",
                         call -> call.returns(call.argument(Report.class)));
+        Hook replayHidesWal =
+                before(
+                        "DiskPosition.ofIdleStandby",
+                        call ->
+                                Optional.of(call.argument(Report.class))
+                                        .filter(own -> own.has(Details.Flag.REPLAYS_FILES))
+                                        .ifPresent(call::returns));
         Hook alwaysKnown = returning("report.WalEnd.isUnknown", false);
         return switch (mutant) {
-            case DISMISSES_A_REPLAYING_STANDBY -> List.of(noEpochs, onlySql, alwaysKnown);
+            case DISMISSES_A_REPLAYING_STANDBY -> List.of(replayHidesWal, alwaysKnown);
             case LETS_A_DIVERGED_STANDBY_CONNECT ->
                     List.of(
                             noEpochs,
@@ -191,7 +199,7 @@ final class Mutations {
                     List.of(noEpochs, onlySql, returning("Promoter.replayGoal", 0L));
             case CONFUSES_TWIN_TIMELINES ->
                     List.of(
-                            noEpochs,
+                            returning("epoch.Promotions.abandonedFrom", OptionalLong.empty()),
                             after(
                                     "rules.Rollback.isLateSuccessor",
                                     call ->

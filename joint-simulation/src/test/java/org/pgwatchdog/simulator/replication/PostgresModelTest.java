@@ -37,7 +37,7 @@ final class PostgresModelTest {
     @Test
     void aDivergedStandbyConfirmsCommitsUntilTheNextSegment() throws Exception {
         compare(
-                "CUT_OFF 1, COMMIT 0, COMMIT 0, COMMIT 0, CRASH 0, PROMOTE 1, COMMIT 1, FOLLOW 2, CUT_OFF 2, COMMIT 1, SWITCH_WAL 1, COMMIT 1, RESET_ALL 1, RELOAD 1");
+                "CUT_OFF 1, COMMIT 0, COMMIT 0, COMMIT 0, CRASH 0, PROMOTE 1, COMMIT 1, FOLLOW 2, CRASH 2, COMMIT 1, SWITCH_WAL 1, COMMIT 1, RESET_ALL 1, RELOAD 1");
     }
 
     @Test

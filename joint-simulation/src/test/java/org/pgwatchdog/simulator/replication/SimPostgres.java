@@ -382,7 +382,7 @@ final class SimPostgres {
             connectsFrom = world.now() + 5000;
             return;
         }
-        invalidRecord = replayed + 1 == invalidRecord ? NEVER : invalidRecord;
+        invalidRecord = waitsForWal() ? NEVER : invalidRecord;
         received = end;
         if (ahead || world.now() < receivesFrom) {
             return;
@@ -487,6 +487,11 @@ final class SimPostgres {
     }
 
     private void beginTimeline() {
+        if (recoveryTarget != NEVER && replayed < recoveryTarget) {
+            // PostgreSQL exits if recovery ends before its target.
+            crash();
+            return;
+        }
         branchOff();
         world.log(
                 "backend "
@@ -709,9 +714,7 @@ final class SimPostgres {
         Activity activity =
                 streaming
                         ? Activity.STREAMING
-                        : (replaysFiles() || (receiverIdles && !sourceChanged))
-                                ? Activity.BUSY
-                                : Activity.ABSENT;
+                        : (replaysFiles() || receiverIdles) ? Activity.BUSY : Activity.ABSENT;
         Receiver receiver =
                 standby
                         ? new Receiver(

@@ -94,6 +94,8 @@ final class SimSynchronousCommit {
     void reportOnce(SimPostgres standby) {
         if (count == 1 && SynchronousStandbys.of(running).includes(Plan.nameOf(standby.id))) {
             released = Math.max(released, standby.replayed);
+            world.log(
+                    "the diverged backend " + standby.id + " confirms record " + standby.replayed);
         }
     }
 
