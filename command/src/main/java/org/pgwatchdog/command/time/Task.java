@@ -7,7 +7,6 @@ import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
@@ -169,17 +168,7 @@ public final class Task<T> {
     ///
     /// @return true if it still runs after the whole limit
     public boolean outlasts(Duration limit) {
-        try {
-            T _ = Scheduler.current().get(result, limit);
-            return false;
-        } catch (TimeoutException _) {
-            return true;
-        } catch (ExecutionException | CancellationException _) {
-            return false;
-        } catch (InterruptedException _) {
-            Thread.currentThread().interrupt();
-            return false;
-        }
+        return !Waits.completes(result, limit) && !Thread.currentThread().isInterrupted();
     }
 
     /// Interrupts the work, and returns at once. Work that has not begun yet begins with its interrupt status set.

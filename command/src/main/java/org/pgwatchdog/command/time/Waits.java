@@ -2,6 +2,7 @@ package org.pgwatchdog.command.time;
 
 import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeoutException;
@@ -78,6 +79,17 @@ public final class Waits {
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
             return false;
+        }
+    }
+
+    /// Waits until the future has a result or has failed.
+    ///
+    /// @return whether it has; false also if this thread is interrupted
+    public static boolean completes(CompletableFuture<?> future, Duration limit) {
+        try {
+            return answer(future.thenApply(_ -> true), limit).isPresent();
+        } catch (ExecutionException _) {
+            return true;
         }
     }
 }
