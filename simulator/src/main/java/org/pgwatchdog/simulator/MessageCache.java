@@ -1,14 +1,16 @@
 package org.pgwatchdog.simulator;
 
 import java.time.Duration;
-import java.util.EnumMap;
+import java.util.HashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.pgwatchdog.core.message.NodeInfo;
 import org.pgwatchdog.core.message.PeerExtension;
 import org.pgwatchdog.core.message.PeerMessage;
 import org.pgwatchdog.core.message.PeerMessageType;
+import org.pgwatchdog.core.message.PrimaryPermit;
 import org.pgwatchdog.core.message.Standing;
 import org.pgwatchdog.wire.peer.PeerMessageCodec;
 import org.pgwatchdog.wire.peer.PeerPacketDecoder;
@@ -18,10 +20,18 @@ import org.pgwatchdog.wire.peer.PeerPacketDecoder;
 /// are plain numbers in a packet. Such a message is derived from the cached one by replacing the ages.
 final class MessageCache {
     private final PeerMessageCodec codec;
-    private final Map<PeerMessageType, Phrase> phrases = new EnumMap<>(PeerMessageType.class);
+    private final Map<Key, Phrase> phrases = new HashMap<>();
 
     MessageCache(PeerMessageCodec codec) {
         this.codec = codec;
+    }
+
+    /// The beacons for the primary's node alternate with those for the other nodes.
+    private record Key(PeerMessageType type, boolean permits) {}
+
+    private static Key keyOf(PeerMessage message) {
+        PrimaryPermit permit = permitOf(message);
+        return new Key(message.type(), permit != null && !permit.allowed().isEmpty());
     }
 
     /// A message and its decoded form.
@@ -46,7 +56,42 @@ final class MessageCache {
 
     /// The packet for `message`.
     SimPacket packet(int commandId, PeerMessage message) {
-        Phrase phrase = phrases.get(message.type());
+        PrimaryPermit permit = permitOf(message);
+        if (permit == null) {
+            return withCurrentAges(commandId, message);
+        }
+        // Each permit refers to another beacon, and has another length. These are plain numbers
+        // too.
+        SimPacket plain = withCurrentAges(commandId, renewed(message, 0, Duration.ZERO));
+        long millis = permit.rest().toMillis();
+        int moreDigits = Integer.toString(permit.answered()).length() + digits(millis) - 2;
+        return new SimPacket(
+                commandId,
+                plain.length() + moreDigits,
+                plain.fingerprint() + permit.answered() * 31L + millis,
+                renewed(plain.heard(), permit.answered(), Duration.ofMillis(millis)));
+    }
+
+    private static @Nullable PrimaryPermit permitOf(PeerMessage message) {
+        return message instanceof PeerMessage.IAmLeader beacon
+                ? beacon.extension().flatMap(PeerExtension::permit).orElse(null)
+                : null;
+    }
+
+    private static PeerMessage renewed(PeerMessage message, int answered, Duration rest) {
+        var beacon = (PeerMessage.IAmLeader) message;
+        PrimaryPermit old = Objects.requireNonNull(permitOf(beacon));
+        var permit =
+                new PrimaryPermit(
+                        answered, rest, old.allowed(), old.ending(), old.orderly(), old.resuming());
+        return new PeerMessage.IAmLeader(
+                beacon.state(),
+                beacon.standing(),
+                beacon.extension().map(said -> said.permitting(permit)));
+    }
+
+    private SimPacket withCurrentAges(int commandId, PeerMessage message) {
+        Phrase phrase = phrases.get(keyOf(message));
         if (phrase == null || !at(moment(phrase.said()), message).equals(phrase.said())) {
             phrase = learn(commandId, message);
         }
@@ -71,7 +116,7 @@ final class MessageCache {
                         heard,
                         bytes.length,
                         Trace.fingerprint(bytes, PeerPacketDecoder.HEADER_LENGTH));
-        phrases.put(message.type(), phrase);
+        phrases.put(keyOf(message), phrase);
         return phrase;
     }
 

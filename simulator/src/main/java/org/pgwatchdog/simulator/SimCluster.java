@@ -138,7 +138,11 @@ final class SimCluster {
 
     /// The number of other running processes that the process of this host can reach.
     long peersOf(SimHost host) {
-        return hosts.stream().filter(other -> other != host && network.joined(host, other)).count();
+        int peers = 0;
+        for (SimHost other : hosts) {
+            peers += (other != host && network.joined(host, other)) ? 1 : 0;
+        }
+        return peers;
     }
 
     private void promoted(int database) {

@@ -23,7 +23,14 @@ final class MessageCacheTest {
     private int said;
 
     @ParameterizedTest
-    @EnumSource(names = {"CALM", "FORGETFUL_VOTERS", "AMONG_NATIVES", "DATABASES_AND_LEADERS"})
+    @EnumSource(
+            names = {
+                "CALM",
+                "FORGETFUL_VOTERS",
+                "AMONG_NATIVES",
+                "DATABASES_AND_LEADERS",
+                "FENCED_PRIMARIES"
+            })
     void receiversGetWhatTheCodecsWouldGiveThem(Profile profile) {
         SimulationOptions options =
                 SimulationOptions.of(

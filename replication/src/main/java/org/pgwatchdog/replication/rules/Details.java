@@ -145,10 +145,11 @@ public record Details(
 
     /// Adds a warning, unless it is [Trouble#NONE].
     public Details with(Trouble warning) {
+        if (warning.isNone()) {
+            return this;
+        }
         List<Trouble> more = Stream.concat(warnings.stream(), Stream.of(warning)).toList();
-        return warning.isNone()
-                ? this
-                : new Details(history, upstream, flags, settings, more, logicalSlots, measurements);
+        return new Details(history, upstream, flags, settings, more, logicalSlots, measurements);
     }
 
     /// The first warning of this kind.

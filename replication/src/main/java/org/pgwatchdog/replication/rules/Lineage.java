@@ -66,6 +66,11 @@ record Lineage(WalPosition position, List<WalPosition> ancestors) {
     }
 
     private Comparison compare(Lineage other) {
+        if (position.timeline() == other.position.timeline()
+                && (other.ancestors.isEmpty() || ancestors.equals(other.ancestors))) {
+            return new Comparison(
+                    Relation.SAME_TIMELINE, Math.min(position.offset(), other.position.offset()));
+        }
         long first = Math.max(path().getFirst().timeline(), other.path().getFirst().timeline());
         List<WalPosition> ours = from(first);
         List<WalPosition> theirs = other.from(first);
