@@ -3,6 +3,7 @@ package org.pgwatchdog.replication;
 import static org.awaitility.Awaitility.await;
 
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -25,9 +26,10 @@ public final class RealServers implements ComparedServers, AutoCloseable {
     private final List<WalPosition> commits = new ArrayList<>();
 
     /// As in the model, the archive keeps only history files, and replay does not read ahead.
-    public RealServers() throws Exception {
+    public RealServers(Path programs) throws Exception {
         trio =
                 new Trio(
+                                programs,
                                 "autovacuum = off",
                                 "recovery_prefetch = off",
                                 "wal_keep_size = 100MB",
@@ -36,6 +38,11 @@ public final class RealServers implements ComparedServers, AutoCloseable {
                                 "archive_command = 'case %f in *.history) test ! -e ../broken && cp %p ..;; esac'",
                                 "restore_command = 'cp ../%f %p 2>/dev/null'")
                         .form();
+    }
+
+    /// The directory with the programs of this machine's PostgreSQL.
+    public static Path installedPrograms() throws IOException {
+        return Trio.programs();
     }
 
     /// Stops the daemons that have created the standbys, and establishes the initial state.

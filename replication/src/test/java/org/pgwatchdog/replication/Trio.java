@@ -61,7 +61,7 @@ final class Trio implements AutoCloseable {
 
     private static final List<Integer> ALL = List.of(0, 1, 2);
     private static final boolean IS_ROOT = System.getProperty("user.name").equals("root");
-    private static final Map<Integer, Path> TEMPLATES = new HashMap<>();
+    private static final Map<String, Path> TEMPLATES = new HashMap<>();
 
     final Set<Integer> attached = ConcurrentHashMap.newKeySet();
     final List<String> promotions = new CopyOnWriteArrayList<>();
@@ -109,12 +109,17 @@ final class Trio implements AutoCloseable {
     /// Each node's copy of the cluster record. It outlasts the node, as a file would.
     final Map<Integer, FullCopy> copies = new ConcurrentHashMap<>();
 
-    private final Path programs = programs();
+    private final Path programs;
     private final Path home = ServerDirectories.create("pgwatchdog-trio");
     private final List<Integer> ports = new ArrayList<>();
     private final Map<Integer, Replication> nodes = new ConcurrentHashMap<>();
 
     Trio(String... settings) throws Exception {
+        this(programs(), settings);
+    }
+
+    Trio(Path programs, String... settings) throws Exception {
+        this.programs = programs;
         ALL.forEach(_ -> ports.add(FreePorts.next()));
         if (IS_ROOT) {
             Files.setOwner(
@@ -142,7 +147,7 @@ final class Trio implements AutoCloseable {
         attached.add(0);
     }
 
-    private static Path programs() throws IOException {
+    static Path programs() throws IOException {
         Optional<Path> found =
                 Optional.ofNullable(System.getProperty("postgres.programs")).map(Path::of);
         Path debian = Path.of("/usr/lib/postgresql");
@@ -163,13 +168,14 @@ final class Trio implements AutoCloseable {
     /// The result of `initdb` for this server, which all tests of this process copy. Each server has its own system identifier.
     private Path template(int id) throws Exception {
         synchronized (TEMPLATES) {
-            if (!TEMPLATES.containsKey(id)) {
+            String key = programs + " " + id;
+            if (!TEMPLATES.containsKey(key)) {
                 Path data = Path.of(sh("mktemp -d -t pgwatchdog-template.XXXXXX"));
                 Runtime.getRuntime().addShutdownHook(new Thread(() -> removeTemplate(data)));
                 sh("initdb -D %s -A trust --no-sync --wal-segsize=1 >/dev/null".formatted(data));
-                TEMPLATES.put(id, data);
+                TEMPLATES.put(key, data);
             }
-            return TEMPLATES.get(id);
+            return TEMPLATES.get(key);
         }
     }
 

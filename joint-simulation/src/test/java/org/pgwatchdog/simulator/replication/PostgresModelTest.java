@@ -4,13 +4,19 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.IntFunction;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.pgwatchdog.replication.RealServers;
@@ -26,7 +32,39 @@ final class PostgresModelTest {
 
     private static final Duration PATIENCE = Duration.ofSeconds(Long.getLong("patience", 60));
 
+    private static final List<Path> INSTALLATIONS = new ArrayList<>();
+
     private final List<Operation> done = new ArrayList<>();
+
+    /// `-Dconformance.release=N` adds that major version from conda-forge.
+    @BeforeAll
+    static void install(@TempDir Path directory) throws Exception {
+        INSTALLATIONS.clear();
+        INSTALLATIONS.add(RealServers.installedPrograms());
+        Integer release = Integer.getInteger("conformance.release");
+        if (release != null) {
+            Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwxr-xr-x"));
+            Path prefix = directory.resolve("postgresql-" + release);
+            Process process =
+                    new ProcessBuilder(
+                                    "timeout",
+                                    "900",
+                                    "micromamba",
+                                    "create",
+                                    "-qy",
+                                    "-c",
+                                    "conda-forge",
+                                    "-p",
+                                    prefix.toString(),
+                                    "postgresql=" + release)
+                            .redirectErrorStream(true)
+                            .start();
+            String output =
+                    new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+            assertThat(process.waitFor()).as(output).isZero();
+            INSTALLATIONS.add(prefix.resolve("bin"));
+        }
+    }
 
     @Test
     void aRestartedStandbyHidesItsUnreplayedWalAndIsPromotedAtItsTarget() throws Exception {
@@ -53,31 +91,37 @@ final class PostgresModelTest {
     @ParameterizedTest
     @MethodSource("seeds")
     void randomOperationsHaveTheSameEffects(long seed) throws Exception {
-        var model = new ModelServers(seed);
-        compare(model, LENGTH, _ -> model.draw());
+        for (Path programs : INSTALLATIONS) {
+            var model = new ModelServers(seed);
+            compare(programs, model, LENGTH, _ -> model.draw());
+        }
     }
 
     private void compare(String script) throws Exception {
         List<Operation> operations = Operation.parse(script);
-        compare(new ModelServers(0), operations.size(), operations::get);
+        for (Path programs : INSTALLATIONS) {
+            compare(programs, new ModelServers(0), operations.size(), operations::get);
+        }
     }
 
-    private void compare(ModelServers model, int length, IntFunction<Operation> operations)
+    private void compare(
+            Path programs, ModelServers model, int length, IntFunction<Operation> operations)
             throws Exception {
-        try (var real = new RealServers()) {
+        done.clear();
+        try (var real = new RealServers(programs)) {
             real.prepare();
-            awaitAgreement(model, real);
+            awaitAgreement(programs, model, real);
             for (int index = 0; index < length; index++) {
                 Operation next = operations.apply(index);
                 done.add(next);
                 real.apply(next, model.nextCommitIndex(next.server()));
                 model.apply(next);
-                awaitAgreement(model, real);
+                awaitAgreement(programs, model, real);
             }
         }
     }
 
-    private void awaitAgreement(ModelServers model, RealServers real) {
+    private void awaitAgreement(Path programs, ModelServers model, RealServers real) {
         await().pollInSameThread()
                 .pollDelay(SETTLING)
                 .pollInterval(Duration.ofMillis(130))
@@ -85,7 +129,7 @@ final class PostgresModelTest {
                 .ignoreException(IOException.class)
                 .untilAsserted(() ->
                         assertThat(real.describe())
-                                .as("PostgreSQL after %s", done)
+                                .as("%s after %s", programs, done)
                                 .isEqualTo(model.describe()));
     }
 }
