@@ -101,8 +101,7 @@ final class DatabaseServices implements AutoCloseable {
                         node.core(),
                         bridge::serverDied,
                         this::isMistakenPromotion,
-                        this::mayResume,
-                        this::wasReplaced);
+                        replication.map(ManagedReplication::authority));
         this.configuration =
                 new ClusterConfiguration(
                         node.settings(),
@@ -220,14 +219,6 @@ final class DatabaseServices implements AutoCloseable {
     /// With `manage_replication`, only pgwatchdog promotes a server.
     private boolean isMistakenPromotion(int backend) {
         return replication.filter(managed -> !managed.wasToldToPromote(backend)).isPresent();
-    }
-
-    private boolean wasReplaced(int backend) {
-        return replication.filter(managed -> managed.wasReplaced(backend)).isPresent();
-    }
-
-    private boolean mayResume(int backend) {
-        return replication.map(managed -> managed.mayResume(backend)).orElse(true);
     }
 
     /// Removes a primary address that an earlier process has left, and begins to fence. Call it before the core starts.

@@ -124,6 +124,7 @@ final class EffectRouter implements CoreLoop.Route<Event, Effect> {
                     drivers.databases().permit(backends, until);
             case Effect.EndPrimary(var backend, var orderly) ->
                     drivers.databases().end(backend, orderly);
+            case Effect.ReadRecord question -> drivers.databases().readRecord(question);
             case Effect.ResumePrimary(var backend) -> drivers.databases().resume(backend);
             case Effect.Notice notice -> log(now, notice);
             case Effect.Halt(var reason) -> drivers.ending().halt(reason);

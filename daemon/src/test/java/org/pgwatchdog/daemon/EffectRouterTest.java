@@ -109,6 +109,7 @@ class EffectRouterTest {
                 new Effect.PermitPrimary(List.of(1), new MonotonicTime(14)),
                 new Effect.EndPrimary(2, true),
                 new Effect.ResumePrimary(3),
+                new Effect.ReadRecord(4, true, List.of()),
                 new Effect.RecoveryMode(false),
                 new Effect.Halt("end"));
         assertThat(done)
@@ -140,6 +141,7 @@ class EffectRouterTest {
                         "permit [1] 14",
                         "end 2 true",
                         "resume 3",
+                        "read record 4",
                         "recovery false",
                         "admit",
                         "halt end");
@@ -154,7 +156,7 @@ class EffectRouterTest {
     @Test
     void everyKindOfEffectIsCoveredAbove() {
         // The two tests above have one of each but Notice, which has a test of its own.
-        assertThat(Effect.class.getPermittedSubclasses()).hasSize(31);
+        assertThat(Effect.class.getPermittedSubclasses()).hasSize(32);
     }
 
     @Test
@@ -293,6 +295,11 @@ class EffectRouterTest {
         @Override
         public void resume(int backend) {
             done.add("resume " + backend);
+        }
+
+        @Override
+        public void readRecord(Effect.ReadRecord question) {
+            done.add("read record " + question.term());
         }
     }
 

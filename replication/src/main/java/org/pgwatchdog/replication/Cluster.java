@@ -67,6 +67,14 @@ public interface Cluster {
     /// Tells the cluster that this backend is the primary now. Returns at once.
     default void promoted(int backend) {}
 
+    /// Tells the leader's core which primary a failover has stored in the cluster record, so that it gets the permit. Returns at once.
+    ///
+    /// @param backend negative if the promotion takes place without the record
+    default void primaryRecorded(long version, int backend) {}
+
+    /// Tells the leader's core that a failover is about to replace the primary of this version, which loses its permit. Returns at once.
+    default void primaryChanges(long version) {}
+
     /// Tells the bridge whether the cluster record determines the primary. Returns at once.
     default void recordApplies(boolean applies) {}
 

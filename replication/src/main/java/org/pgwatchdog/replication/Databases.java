@@ -6,6 +6,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -18,6 +19,7 @@ import java.util.stream.Collectors;
 import org.pgwatchdog.command.scheduling.Scheduler;
 import org.pgwatchdog.command.time.Task;
 import org.pgwatchdog.command.time.TimeLimit;
+import org.pgwatchdog.command.time.Waits;
 import org.pgwatchdog.database.control.ServerControl;
 import org.pgwatchdog.replication.epoch.Terms;
 import org.pgwatchdog.replication.planned.HostShutdown;
@@ -53,6 +55,9 @@ final class Databases implements AutoCloseable {
     private final LongRequests longRequests;
     private final SlotKeepers slots;
     private final Map<Integer, Seen> seen = new ConcurrentHashMap<>();
+
+    /// The standbys that have been seen without a source of WAL since the cluster's primary was last seen.
+    private final Set<Integer> cutOff = ConcurrentHashMap.newKeySet();
 
     /// The highest timeline that each server is known to have used.
     private final Map<Integer, Long> timelines = new ConcurrentHashMap<>();
@@ -431,6 +436,11 @@ final class Databases implements AutoCloseable {
         seen.put(report.backend(), new Seen(report, Scheduler.now()));
         if (report.is(Report.State.PRIMARY) && report.backend() == cluster.view().primary()) {
             notePrimary(report, Scheduler.now());
+            cutOff.clear();
+        } else if (report.is(Report.State.STANDBY) && report.receiver().isCutOff()) {
+            cutOff.add(report.backend());
+        } else if (report.is(Report.State.STANDBY)) {
+            cutOff.remove(report.backend());
         }
         // What the files of a failed primary show must count even if its host falls silent next.
         lastPrimary.updateAndGet(last -> new Seen(last.report().advancedTo(report), last.at()));
@@ -443,6 +453,16 @@ final class Databases implements AutoCloseable {
                         ? new Seen(report.advancedTo(last.report()), at)
                         : new Seen(last.report().advancedTo(report), last.at()));
         noteTimeline(report.backend(), report.timeline());
+    }
+
+    /// Whether this server had no source of WAL when it was last a standby, and the cluster's primary has not been seen since.
+    boolean isCutOff(int backend) {
+        return cutOff.contains(backend);
+    }
+
+    /// Forgets that, because another leader may reconnect the standbys.
+    void forgetCutOff() {
+        cutOff.clear();
     }
 
     /// That server has used this timeline, or may have.
@@ -468,7 +488,7 @@ final class Databases implements AutoCloseable {
         return post(order, Terms.NONE);
     }
 
-    private CompletableFuture<Reply> post(Order order, Terms terms) {
+    CompletableFuture<Reply> post(Order order, Terms terms) {
         return CompletableFuture.supplyAsync(
                 () -> send(order, terms), task -> Task.run("order", task));
     }
@@ -493,7 +513,7 @@ final class Databases implements AutoCloseable {
             Map<Integer, CompletableFuture<Reply>> pending, Duration limit) {
         var time = new TimeLimit(limit);
         SortedMap<Integer, Reply> replies = new TreeMap<>();
-        pending.values().forEach(reply -> Polling.completes(reply, time.remaining()));
+        pending.values().forEach(reply -> Waits.completes(reply, time.remaining()));
         pending.forEach(
                 (id, reply) -> replies.put(id, reply.getNow(Reply.failed(id, "no answer"))));
         return replies;

@@ -61,6 +61,11 @@ record Epochs(Databases databases) {
             }
         }
         if (!epoch.isStored()) {
+            // Without epochs, no write would notice that another leader has promoted another server
+            // meanwhile.
+            if (record.base().primary() == backend && !records().read().permitsResuming(backend)) {
+                throw StepFailure.of("the cluster record names another primary, or cannot be read");
+            }
             return record;
         }
         FullRecord stored =

@@ -11,7 +11,9 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReference;
 import org.pgwatchdog.command.scheduling.Scheduler;
+import org.pgwatchdog.command.time.TimeLimit;
 import org.pgwatchdog.command.time.Waits;
 import org.pgwatchdog.replication.epoch.Choice;
 import org.pgwatchdog.replication.epoch.Epoch;
@@ -35,6 +37,9 @@ final class Failover {
 
     /// How long one attempt to fetch the missing WAL from another standby lasts. The servers are compared again before the next one.
     private static final Duration CATCH_UP = Duration.ofSeconds(10);
+
+    /// How long the leader waits for the reply of a node that answers no beacon.
+    private static final Duration SILENCE = Duration.ofSeconds(2);
 
     private final Databases databases;
     private final Cluster cluster;
@@ -237,8 +242,7 @@ final class Failover {
             case Succession.Step.CutOff(List<Integer> backends) ->
                     databases
                             .postAll(Order.Kind.CUT_OFF, backends, -1, Terms.of(epoch))
-                            .values()
-                            .forEach(reply -> heard(reply.join()));
+                            .forEach((id, reply) -> heard(await(id, reply)));
             case Succession.Step.CatchUp(int backend, int source) -> catchUp(backend, source);
             case Succession.Step.Promote(int backend) -> promote(backend);
             case Succession.Step.Attach(int backend) -> {
@@ -246,18 +250,49 @@ final class Failover {
                         turns.yieldDuring(() ->
                                 cluster.setAttached(backend, true)
                                         .ifPresent(why -> obstacle = why));
-                lookAgain();
+                if (!overtaken) {
+                    lookAgain();
+                }
             }
             case Succession.Step.Wait _ -> lookAgain();
         }
     }
 
     private Reply send(Order order) {
-        return databases.send(order, Terms.of(epoch));
+        return send(order, Terms.of(epoch));
+    }
+
+    private Reply send(Order order, Terms terms) {
+        return isWatched(order.backend())
+                ? await(order.backend(), databases.post(order, terms))
+                : databases.send(order, terms);
+    }
+
+    /// Whether this node leads, and therefore hears regularly from the node of this backend.
+    private boolean isWatched(int backend) {
+        return epoch.isStored()
+                && !databases.isHere(backend)
+                && cluster.leads()
+                && cluster.hasDaemon(backend);
+    }
+
+    private boolean isLost(int backend) {
+        return isWatched(backend) && !cluster.isHostAlive(backend);
+    }
+
+    /// The loss of a host ends the wait before the order's own time limit. The epoch makes a late execution harmless.
+    private Reply await(int backend, CompletableFuture<Reply> reply) {
+        var silence = new TimeLimit(SILENCE);
+        while (!Waits.completes(reply, PAUSE)) {
+            silence = isLost(backend) ? silence : new TimeLimit(SILENCE);
+            if (silence.spent() || Thread.currentThread().isInterrupted()) {
+                return Reply.failed(backend, "the host of backend " + backend + " does not answer");
+            }
+        }
+        return reply.join();
     }
 
     private void promote(int backend) {
-        long start = Scheduler.now();
         Report successor = WalEnd.replayable(Objects.requireNonNull(reports.get(backend)));
         long highest =
                 Math.max(
@@ -275,21 +310,16 @@ final class Failover {
             lookAgain();
             return;
         }
-        if (succession.mustAnnounce(backend, cluster.view())) {
-            cluster.promoted(backend);
-        }
+
         promoted = true;
         log.promoting(successor, reports, succession.lossBytes(), succession.keepsAllCommits());
         databases.noteTimeline(backend, Math.max(successor.timeline(), highest) + 1);
         suspendArchives(backend);
         if (!heard(
-                databases.send(
+                send(
                         Order.of(Order.Kind.PROMOTE, backend, (int) highest),
                         new Terms(epoch, choice.replayGoal(), false)))) {
             lookAgain();
-        } else if (Polling.since(start).compareTo(Succession.SLOW_PROMOTION) >= 0
-                && !databases.records().read().equals(record.base())) {
-            look();
         }
     }
 
@@ -339,17 +369,34 @@ final class Failover {
     /// @return whether the standby may be promoted
     private boolean store(Choice choice) {
         FullRecord next = choice.record(names);
+        if (next.base().primary() != record.base().primary()) {
+            cluster.primaryChanges(record.base().version());
+        }
         FullRecord stored =
                 record.base().isInUse() ? databases.records().replace(record, next) : next;
         Epoch chosen = choice.epoch(next.base());
         if (stored.equals(next)) {
             use(next, chosen);
+            announce(next);
         } else if (wish.forced() && stored.base().isUnknown()) {
             use(record, chosen.unstored());
+            announce(FullRecord.UNKNOWN);
         } else {
             return false;
         }
         return true;
+    }
+
+    /// Moves the permit to the primary of this record. Without a record, the leader infers which server gets it.
+    private void announce(FullRecord stored) {
+        ClusterRecord base = stored.base();
+        if (databases.records().isRelevant()) {
+            cluster.primaryRecorded(
+                    base.isUnknown()
+                            ? databases.records().known().base().version()
+                            : base.version(),
+                    base.primary());
+        }
     }
 
     private void use(FullRecord current, Epoch itsEpoch) {
@@ -378,6 +425,10 @@ final class Failover {
                         ? databases.records().known().epoch()
                         : current.epoch();
         use(current, last.isStored() || epoch.isStored() ? last : epoch);
+        if (current.base().isInUse() && !wish.forced()) {
+            // A write can take effect although it has reported a failure.
+            announce(current);
+        }
         succession.maintenanceIs(cluster.isInMaintenance());
         ClusterView view = cluster.view();
         // Only the lost primary's own host knows how much WAL that server has.
@@ -399,12 +450,16 @@ final class Failover {
         FullRecord next = record.beforeCatchUpOf(before);
         if (!next.equals(record) && databases.records().replace(record, next).equals(next)) {
             use(next, epoch);
+        } else if (!next.equals(record) && !wish.forced()) {
+            obstacle = "the cluster record could not be written";
+            lookAgain();
+            return;
         }
         boolean accepted = heard(send(Order.of(Order.Kind.CATCH_UP, backend, source)));
-        if (accepted && Polling.until(CATCH_UP, () -> databases.look(backend).hasAllOf(goal))) {
+        Report after = accepted ? awaitCatchUp(backend, goal) : Report.unknown(backend);
+        if (after.hasAllOf(goal)) {
             notes.add("it fetched the missing WAL from backend " + source);
-        } else if (!accepted
-                || !succession.shouldRepeatCatchUp(before, databases.look(backend), goal)) {
+        } else if (!succession.shouldRepeatCatchUp(before, after, goal)) {
             obstacle =
                     "backend "
                             + backend
@@ -413,9 +468,26 @@ final class Failover {
             succession.catchUpFailed();
         }
         // The saved report may still show the standby's earlier settings, so get a new one.
-        if (!heard(send(Order.of(Order.Kind.CUT_OFF, backend)))) {
+        if (isLost(backend)
+                || !heard(send(Order.of(Order.Kind.CUT_OFF, backend)))
+                || isLost(source)) {
             lookAgain();
         }
+    }
+
+    /// Returns the standby's report when it has all WAL of its source, when one of their hosts is lost, or when the time is over.
+    private Report awaitCatchUp(int backend, Report source) {
+        var last = new AtomicReference<>(Report.unknown(backend));
+        boolean _ =
+                Polling.until(
+                        CATCH_UP,
+                        () -> {
+                            last.set(databases.look(backend));
+                            return last.get().hasAllOf(source)
+                                    || isLost(backend)
+                                    || isLost(source.backend());
+                        });
+        return last.get();
     }
 
     /// Verifies the promotion of this primary, or records that an operator accepts it as it is.
@@ -438,7 +510,25 @@ final class Failover {
                             : "the cluster record could not be written, so repeat this command");
         } else if (epoch.awaitsVerificationOf(primary.backend())) {
             record = databases.epochs().verify(record, epoch, primary);
+        } else if (base.isInUse()
+                && base.primary() != primary.backend()
+                && !cluster.isInMaintenance()) {
+            adopt(primary);
         }
+    }
+
+    /// A primary that fencing has not suspended must also enter the record before it gets standbys and clients.
+    private void adopt(Report primary) throws StepFailure {
+        FullRecord next = record.adopting(primary);
+        if (!record.mayAdopt(primary, names)
+                || !databases.records().replace(record, next).equals(next)) {
+            throw StepFailure.of(
+                    "backend "
+                            + primary.backend()
+                            + " is a primary, but could not enter the cluster record; to accept it, run: pgwatchdog database promote --force");
+        }
+        use(next, next.epoch());
+        announce(next);
     }
 
     /// Finishes the failover and points the standbys at the new primary. This is done as soon as its promotion is verified, because with

@@ -37,7 +37,7 @@ final class FailoverTurns {
         }
     }
 
-    /// Gives up the current turn while the cluster handles a request.
+    /// Releases the lock on the steps while the cluster handles a request, and acquires it again.
     ///
     /// @return whether another failover has run meanwhile
     boolean yieldDuring(Runnable request) {

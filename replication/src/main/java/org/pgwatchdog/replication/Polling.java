@@ -1,8 +1,6 @@
 package org.pgwatchdog.replication;
 
 import java.time.Duration;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
 import org.pgwatchdog.command.scheduling.Scheduler;
 import org.pgwatchdog.command.time.Waits;
 
@@ -19,17 +17,6 @@ final class Polling {
             throws E {
         // What is not over at once is asked for less often.
         return Waits.until(limit, passed -> PAUSE.plus(passed.dividedBy(20)), condition);
-    }
-
-    /// Waits until the future has a result or has failed.
-    ///
-    /// @return whether it has; false also if this thread is interrupted
-    static boolean completes(CompletableFuture<?> future, Duration limit) {
-        try {
-            return Waits.answer(future.thenApply(_ -> true), limit).isPresent();
-        } catch (ExecutionException _) {
-            return true;
-        }
     }
 
     /// @param start by [Scheduler#now]

@@ -111,8 +111,13 @@ final class RecordStore {
 
     /// The same with the fields of format 3.
     FullRecord readFull() {
+        return readFromMajority().orElse(FullRecord.UNKNOWN);
+    }
+
+    /// The same, but empty unless a majority has answered. The record is unknown if too many of these members have lost their copies.
+    Optional<FullRecord> readFromMajority() {
         if (!isRelevant()) {
-            return FullRecord.NONE;
+            return Optional.of(FullRecord.NONE);
         }
         List<RecordMember> members = membership.get();
         List<CompletableFuture<FullCopy>> replies = send(members, FullCopy.BLANK);
@@ -120,13 +125,15 @@ final class RecordStore {
                 collect(replies, some -> FullCopy.latest(some, members.size()).isPresent());
         Optional<FullCopy> latest = FullCopy.latest(answers, members.size());
         if (latest.isEmpty()) {
-            return FullRecord.of(
+            ClusterRecord assumed =
                     RecordCopy.assumed(
-                            answers.stream().map(FullCopy::base).toList(), members.size()));
+                            answers.stream().map(FullCopy::base).toList(), members.size());
+            return Optional.of(FullRecord.of(assumed))
+                    .filter(_ -> RecordCopy.isMajority(answers.size(), members.size()));
         }
         learned.accumulateAndGet(latest.get(), RecordStore::later);
         repair(members, replies, latest.get());
-        return latest.get().record();
+        return latest.map(FullCopy::record);
     }
 
     /// Begins the epochs if every member has a stored copy and supports format 3. Ends them if a member has been downgraded.
@@ -289,7 +296,7 @@ final class RecordStore {
         List<FullCopy> answers = new ArrayList<>();
         var time = new TimeLimit(LIMIT);
         while (!open.isEmpty()
-                && Polling.completes(
+                && Waits.completes(
                         CompletableFuture.anyOf(open.toArray(CompletableFuture<?>[]::new)),
                         time.remaining())) {
             var next =

@@ -15,8 +15,10 @@ import org.jspecify.annotations.Nullable;
 import org.pgwatchdog.command.scheduling.Scheduler;
 import org.pgwatchdog.command.time.PeriodicWatch;
 import org.pgwatchdog.command.time.TimeLimit;
+import org.pgwatchdog.command.time.Waits;
 import org.pgwatchdog.database.LocalServer;
 import org.pgwatchdog.database.control.ServerControl;
+import org.pgwatchdog.replication.epoch.RecordAuthority;
 import org.pgwatchdog.replication.epoch.Terms;
 import org.pgwatchdog.replication.report.Outage;
 import org.pgwatchdog.replication.rules.ClusterRecord;
@@ -61,9 +63,6 @@ public final class Replication implements AutoCloseable {
     /// A status asks a standby again if it appears to lag by more than this many bytes.
     private static final long DOUBTFUL_LAG = 64 << 10;
 
-    /// How long a suspended primary waits for a cluster record that cannot be read.
-    private static final Duration RECORD_MAX = Duration.ofSeconds(10);
-
     /// An older report is not shown.
     private static final Duration STALE = Duration.ofSeconds(10);
 
@@ -71,6 +70,7 @@ public final class Replication implements AutoCloseable {
     private final FailoverLimits limits;
     private final Cluster cluster;
     private final Databases databases;
+    private final RecordedPrimary authority;
     private final SwitchoverProgress progress;
     private final HostDrain drain;
     private final SlowServers slowServers;
@@ -127,6 +127,7 @@ public final class Replication implements AutoCloseable {
         this.cluster = cluster;
         this.limits = limits;
         this.databases = new Databases(plan, limits, servers, connector, cluster);
+        this.authority = new RecordedPrimary(databases, cluster);
         this.progress = new SwitchoverProgress(cluster);
         this.drain = new HostDrain(cluster, switching::get, progress);
         this.slowServers = new SlowServers(plan, databases, cluster);
@@ -174,18 +175,20 @@ public final class Replication implements AutoCloseable {
         return databases.wasToldToPromote(backend);
     }
 
-    /// Whether `primary_fencing` may make this server the primary again, as a leader without `replication_synchronous` orders.
-    /// Fencing does not know of a later primary that has been restarted as a standby, but the cluster record does.
-    public boolean mayResume(int backend) {
-        return databases.records().read().permitsResuming(backend);
+    /// What fencing needs to know from the cluster record. Only for pgwatchdog's own modules.
+    @SuppressWarnings("exports")
+    public RecordAuthority authority() {
+        return authority;
     }
 
-    /// Whether the cluster record shows a successor of this suspended primary. If too few members answer, this node's own copy
-    /// decides: no failover is possible then, so the cluster would otherwise stay without a primary.
+    /// Whether `primary_fencing` may make this server the primary again.
+    public boolean mayResume(int backend) {
+        return authority.mayResume(backend);
+    }
+
+    /// Whether the cluster record shows a successor of this suspended primary.
     public boolean wasReplaced(int backend) {
-        ClusterRecord record = databases.records().readOrLocal(RECORD_MAX);
-        return !record.permitsResuming(backend)
-                && !Rollback.mayBeLaterPrimary(record, databases.look(backend), plan.names());
+        return authority.wasReplaced(backend);
     }
 
     /// Whether this server runs as a primary whose promotion has not been verified, so that no client may be sent to it. Returns at once.
@@ -493,12 +496,17 @@ public final class Replication implements AutoCloseable {
     /// A primary that does not answer is left to the cluster's vote, unless there is no other attached backend for that vote.
     private boolean isVacant(ClusterView view) {
         if (!cluster.leads() || !view.inTouch()) {
+            databases.forgetCutOff();
             lost = -1;
             vacancy = "";
             return false;
         }
         if (turns.isTaken() || switching.get()) {
             return false;
+        }
+        if (authority.contradicts(view) && databases.records().read().isInUse()) {
+            // The failover finds the recorded primary, or replaces it.
+            return true;
         }
         Report primary =
                 view.primary() < 0
@@ -550,9 +558,19 @@ public final class Replication implements AutoCloseable {
                         && reports.stream().allMatch(one -> one.is(Report.State.STANDBY));
         Duration patience = promotesByRecord() ? VACANCY_WITH_RECORD : VACANCY;
         return lost >= 0
+                || isOnlyTheStatusWrong(view, reports)
                 || hostIsMissing
                 || allHaveBooted
                 || Polling.since(statesSince).compareTo(patience) >= 0;
+    }
+
+    /// Just after a promotion, the status is about to be corrected anyway.
+    private boolean isOnlyTheStatusWrong(ClusterView view, Collection<Report> reports) {
+        int recorded = databases.records().known().base().primary();
+        return Polling.since(statesSince).compareTo(WATCH_CLOSELY) >= 0
+                && (authority.contradicts(view) || !view.isAttached(recorded))
+                && reports.stream()
+                        .anyMatch(one -> one.backend() == recorded && one.is(Report.State.PRIMARY));
     }
 
     private void fillVacancy(ClusterView view) {
@@ -580,8 +598,8 @@ public final class Replication implements AutoCloseable {
 
     /// The server that keeps its role if it can; negative if there is none.
     private int formerPrimary(ClusterView view) {
-        int named = view.primary();
-        return named >= 0 || lost >= 0 ? named : databases.records().local().primary();
+        int named = authority.contradicts(view) ? -1 : view.primary();
+        return named >= 0 || lost >= 0 ? named : databases.records().known().base().primary();
     }
 
     /// Why the end of maintenance mode would change the primary, which the operator may not expect; empty if it would not.
@@ -706,7 +724,7 @@ public final class Replication implements AutoCloseable {
 
     private void refresh(Stream<Integer> backends, Duration limit) {
         boolean _ =
-                Polling.completes(
+                Waits.completes(
                         CompletableFuture.allOf(
                                 backends.map(this::lookOnce).toArray(CompletableFuture<?>[]::new)),
                         limit);

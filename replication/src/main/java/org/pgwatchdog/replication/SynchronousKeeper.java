@@ -141,6 +141,9 @@ final class SynchronousKeeper implements AutoCloseable {
     /// @return the pause before the next round
     private Duration round(ClusterView view) throws SessionException, StepFailure {
         refresh(view);
+        if (rules == null) {
+            keepRecordedSetting();
+        }
         if (view.inTouch() && view.primary() != backend) {
             rules = null;
             asStandby(view);
@@ -182,6 +185,27 @@ final class SynchronousKeeper implements AutoCloseable {
         return formerPrimary.postpones(step, own.get())
                 ? BRIEF
                 : take(current, step, failoverOrders);
+    }
+
+    /// The record relies on the setting of its primary from the moment of its choice, which is before the backend status names it.
+    private void keepRecordedSetting() throws StepFailure {
+        ClusterRecord record = records.known().base();
+        if (record.primary() == backend
+                && !record.standbys().isEmpty()
+                && !cluster.isInMaintenance()
+                && isOnlyInMemory(database.lastReport())) {
+            database.change(() -> {
+                Report own = database.report();
+                if (isOnlyInMemory(own)) {
+                    server.manageSynchronousStandbys(own.server().synchronousNames());
+                }
+            });
+        }
+    }
+
+    private boolean isOnlyInMemory(Report own) {
+        String running = own.server().synchronousNames();
+        return !running.isEmpty() && hasLost(running);
     }
 
     /// Completes the promotion of this server if the leader has not done so. Until then, the record and the setting stay as they are.

@@ -386,8 +386,8 @@ final class NodeLife {
                     bridge.ifPresent(it -> it.answered(ticket, result));
             case Effect.RestoreQuarantined _, Effect.ResubmitQuarantined _ ->
                     bridge.ifPresent(SimBridge::resubmit);
-            case Effect.ReviewFailover _ -> {
-                // Only the simulation with managed replication reviews votes.
+            case Effect.ReviewFailover _, Effect.ReadRecord _ -> {
+                // Only the simulation with managed replication answers these.
             }
             case Effect.YieldVip _ -> routes.endChanges();
             case Effect.PermitPrimary(var backends, var until) ->

@@ -15,7 +15,6 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
 import java.util.function.Consumer;
 import java.util.function.IntConsumer;
 import java.util.function.IntPredicate;
@@ -25,6 +24,7 @@ import org.pgwatchdog.command.scheduling.Scheduler;
 import org.pgwatchdog.command.time.Task;
 import org.pgwatchdog.command.time.Waits;
 import org.pgwatchdog.core.address.WritePermission;
+import org.pgwatchdog.core.effect.Effect;
 import org.pgwatchdog.core.event.Event;
 import org.pgwatchdog.core.message.PrimaryRole;
 import org.pgwatchdog.core.model.MonotonicTime;
@@ -33,6 +33,7 @@ import org.pgwatchdog.database.Outcome;
 import org.pgwatchdog.database.PrimaryFence;
 import org.pgwatchdog.database.WalPosition;
 import org.pgwatchdog.database.control.Fence;
+import org.pgwatchdog.replication.epoch.RecordAuthority;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -59,8 +60,7 @@ public final class FencedDatabases
     private final Supplier<MonotonicTime> clock;
     private final Consumer<Event> core;
     private final IntConsumer died;
-    private final IntPredicate mayResume;
-    private final IntPredicate wasReplaced;
+    private final Optional<RecordAuthority> authority;
     private final WithheldPermits withheld = new WithheldPermits();
     private volatile CompletableFuture<Boolean> looked = new CompletableFuture<>();
     private volatile CompletableFuture<Boolean> permitted = new CompletableFuture<>();
@@ -94,23 +94,20 @@ public final class FencedDatabases
     /// @param core takes the events
     /// @param died told the number of a primary that has ended without having been stopped
     /// @param isMistake whether a promotion of this backend without a permit must be a mistake
-    /// @param mayResume whether this backend may become the primary again; may block
-    /// @param wasReplaced whether the cluster record shows a successor of this suspended primary; may block
+    /// @param authority empty without `manage_replication`
     public FencedDatabases(
             List<PrimaryFence.Server> servers,
             Supplier<MonotonicTime> clock,
             Consumer<Event> core,
             IntConsumer died,
             IntPredicate isMistake,
-            IntPredicate mayResume,
-            IntPredicate wasReplaced) {
+            Optional<RecordAuthority> authority) {
         this.unpermitted = new UnpermittedPrimaries(isMistake);
         this.servers = List.copyOf(servers);
         this.clock = clock;
         this.core = core;
         this.died = died;
-        this.mayResume = mayResume;
-        this.wasReplaced = wasReplaced;
+        this.authority = authority;
     }
 
     /// Sets who is told when [#writePermission] may have changed.
@@ -153,8 +150,12 @@ public final class FencedDatabases
             Fence started = host().startFence(this);
             synchronized (this) {
                 fence = started;
+                // A permit may have arrived while the fence was starting.
+                if (!until.equals(MonotonicTime.ZERO)) {
+                    apply();
+                }
             }
-            if (!happensSoon(looked)) {
+            if (!Waits.completes(looked, FIRST_LOOK_MAX)) {
                 LOG.warn("still checking which PostgreSQL servers of this host are primaries");
             }
         } catch (UncheckedIOException e) {
@@ -162,14 +163,6 @@ public final class FencedDatabases
                     "primary_fencing does not work, because state_dir cannot be written: an old"
                             + " primary on this host could accept writes at the same time as a new primary",
                     e);
-        }
-    }
-
-    private static boolean happensSoon(CompletableFuture<Boolean> event) {
-        try {
-            return Waits.answer(event, FIRST_LOOK_MAX).isPresent();
-        } catch (ExecutionException e) {
-            throw new IllegalStateException(e);
         }
     }
 
@@ -220,13 +213,9 @@ public final class FencedDatabases
                             : new CompletableFuture<>();
         }
         startFence();
-        synchronized (this) {
-            if (until.isNever()) {
-                apply();
-            }
-        }
+
         report();
-        if (!happensSoon(permitted)) {
+        if (!Waits.completes(permitted, FIRST_LOOK_MAX)) {
             LOG.warn("fencing has resumed, but this host has no permit yet");
         }
     }
@@ -340,6 +329,29 @@ public final class FencedDatabases
     }
 
     // What the core orders.
+    @Override
+    public void readRecord(Effect.ReadRecord question) {
+        if (authority.isEmpty()) {
+            core.accept(new Event.PrimaryRecorded(question.term(), 0, -1, List.of()));
+            return;
+        }
+        // A new leader's first question must not wait for a question of its previous term.
+        boolean _ =
+                Task.tryRun(
+                        question.first() ? "claim-record" : "review-primaries",
+                        1,
+                        () ->
+                                authority
+                                        .get()
+                                        .decide(question.first(), question.running())
+                                        .map(it ->
+                                                new Event.PrimaryRecorded(
+                                                        question.term(),
+                                                        it.version(),
+                                                        it.primary(),
+                                                        it.rejected()))
+                                        .ifPresent(core));
+    }
 
     /// Lets these backends accept writes until then, and no others.
     @Override
@@ -361,7 +373,7 @@ public final class FencedDatabases
     private void compareWithRecord(int backend) {
         boolean replaced = true;
         try {
-            replaced = wasReplaced.test(backend);
+            replaced = authority.filter(record -> record.wasReplaced(backend)).isPresent();
         } finally {
             compared(backend, replaced);
         }
@@ -487,7 +499,7 @@ public final class FencedDatabases
         if (forgetIfOutdated(backend)) {
             return Optional.of("it has followed a more recent primary in the meantime");
         }
-        return mayResume.test(backend)
+        return authority.map(record -> record.mayResume(backend)).orElse(true)
                 ? Optional.empty()
                 : Optional.of("the cluster record names another primary, or cannot be read");
     }

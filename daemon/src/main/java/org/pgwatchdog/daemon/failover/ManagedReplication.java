@@ -34,6 +34,7 @@ import org.pgwatchdog.replication.Reply;
 import org.pgwatchdog.replication.ServerConfigurator;
 import org.pgwatchdog.replication.ServerReadiness;
 import org.pgwatchdog.replication.SlowServers;
+import org.pgwatchdog.replication.epoch.RecordAuthority;
 import org.pgwatchdog.replication.rules.ClusterView;
 import org.pgwatchdog.replication.rules.Report;
 import org.pgwatchdog.replication.rules.Trouble;
@@ -179,14 +180,9 @@ public final class ManagedReplication implements ReplicationAccess, AutoCloseabl
         return replication.wasToldToPromote(backend);
     }
 
-    /// Whether the cluster record shows a successor of this suspended primary. Blocks.
-    public boolean wasReplaced(int backend) {
-        return replication.wasReplaced(backend);
-    }
-
-    /// Whether the cluster record permits making this server the primary again. Blocks.
-    public boolean mayResume(int backend) {
-        return replication.mayResume(backend);
+    /// See [Replication#authority].
+    public RecordAuthority authority() {
+        return replication.authority();
     }
 
     @Override

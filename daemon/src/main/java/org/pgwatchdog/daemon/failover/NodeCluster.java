@@ -340,6 +340,16 @@ final class NodeCluster implements Cluster, Nodes {
     }
 
     @Override
+    public void primaryRecorded(long version, int backend) {
+        node.core().accept(new Event.PrimaryRecorded(0, version, backend, List.of()));
+    }
+
+    @Override
+    public void primaryChanges(long version) {
+        primaryRecorded(version, Event.PrimaryRecorded.CHANGING);
+    }
+
+    @Override
     public void recordApplies(boolean applies) {
         if (recordApplies.getAndSet(applies) != applies) {
             bridge.offer(new BridgeEvent.RecordApplies(applies));

@@ -1,6 +1,7 @@
 package org.pgwatchdog.daemon.loop;
 
 import java.util.List;
+import org.pgwatchdog.core.effect.Effect;
 import org.pgwatchdog.core.message.IpcReply;
 import org.pgwatchdog.core.message.PeerMessage;
 import org.pgwatchdog.core.model.MonotonicTime;
@@ -59,6 +60,8 @@ public interface Driver {
         void end(int backend, boolean orderly);
 
         void resume(int backend);
+
+        void readRecord(Effect.ReadRecord question);
     }
 
     /// The way of new clients to the local pgpool.

@@ -7,6 +7,7 @@ import java.util.stream.Stream;
 import org.pgwatchdog.database.WalPosition;
 import org.pgwatchdog.replication.rules.ClusterRecord;
 import org.pgwatchdog.replication.rules.SynchronousMode;
+import org.pgwatchdog.replication.rules.Trouble;
 
 /// Checks one rule with full knowledge of the world: if a majority runs and the cluster record proves that a running host has every
 /// acknowledged commit, clients write within 30 seconds plus the time for replay. Times are milliseconds.
@@ -19,12 +20,12 @@ final class Availability {
     enum Exemption {
         /// With `strict`, the operator has chosen that commits wait until a standby streams.
         STRICT_WITHOUT_STANDBY,
+        /// The pause after a failed start of a server grows to a minute, and only the next attempt shows that the cause is gone.
+        START_IS_POSTPONED,
         /// The replacement of a successor must have all WAL that the successor had to have, even if some of it was never acknowledged.
         REQUIRED_WAL_IS_MISSING,
         /// Only a server that was promoted and then replaced has all commits. Its timeline is never continued automatically.
-        ONLY_AN_ABANDONED_TIMELINE,
-        /// With a failing archive, an abandoned timeline can have a higher ID than the recorded primary's. The leader grants permits by that ID.
-        TIMELINE_IDS_ARE_OUT_OF_ORDER
+        ONLY_AN_ABANDONED_TIMELINE
     }
 
     /// Those that have kept clients waiting in this run.
@@ -65,7 +66,9 @@ final class Availability {
         return !clientsWrite()
                 && (!isProven()
                         || exemption()
-                                .filter(it -> it != Exemption.STRICT_WITHOUT_STANDBY)
+                                .filter(it ->
+                                        it != Exemption.STRICT_WITHOUT_STANDBY
+                                                && it != Exemption.START_IS_POSTPONED)
                                 .isPresent());
     }
 
@@ -92,6 +95,7 @@ final class Availability {
     private boolean isReadable(SimPostgres server) {
         return server.host.powered
                 && !server.damaged
+                && !world.checker.isStoppedByOperator(server)
                 && server.validEnd() == server.end
                 && !world.checker.isSetBack(server);
     }
@@ -110,9 +114,9 @@ final class Availability {
     private Optional<Exemption> exemption() {
         SimPostgres recorded =
                 world.databases.get(Math.max(0, world.checker.lastRecord().primary()));
-        if (world.archiveFailsUntil > 0
-                && world.checker.isNumberedBelowAnEarlierOne(recorded.branch)) {
-            return Optional.of(Exemption.TIMELINE_IDS_ARE_OUT_OF_ORDER);
+
+        if (readable().anyMatch(Availability::awaitsAnotherStart)) {
+            return Optional.of(Exemption.START_IS_POSTPONED);
         }
         boolean alone =
                 readable().count() == 1
@@ -127,6 +131,14 @@ final class Availability {
                                         alone
                                                 && world.plan.synchronous()
                                                         == SynchronousMode.STRICT));
+    }
+
+    private static boolean awaitsAnotherStart(SimPostgres server) {
+        return !server.runs()
+                && server.host
+                        .daemon
+                        .filter(daemon -> daemon.trouble.code() == Trouble.Code.START_FAILED)
+                        .isPresent();
     }
 
     private Optional<Exemption> obstacleToReplacing(SimPostgres recorded) {

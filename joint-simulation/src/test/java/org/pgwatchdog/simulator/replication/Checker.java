@@ -113,13 +113,6 @@ final class Checker {
         return current;
     }
 
-    /// Whether a timeline that began before this one has a higher ID.
-    boolean isNumberedBelowAnEarlierOne(Branch branch) {
-        return branches.stream()
-                .takeWhile(one -> !one.equals(branch))
-                .anyMatch(one -> one.number > branch.number);
-    }
-
     void strayed(Branch branch) {
         branches.add(branch);
     }
@@ -169,6 +162,9 @@ final class Checker {
             if (!branch.equals(current)) {
                 // Its clients do not wait until the cluster has announced it.
                 madePrimary(primary);
+                if (!tampered) {
+                    world.authority.acknowledgesFirst(primary.id);
+                }
             }
             if (!current.at(record).equals(branch)) {
                 throw new Complaint(
@@ -305,6 +301,10 @@ final class Checker {
 
     void stoppedByOperator(int backend) {
         stopped.add(backend);
+    }
+
+    boolean isStoppedByOperator(SimPostgres server) {
+        return stopped.contains(server.id) && server.phase == SimPostgres.Phase.STOPPED;
     }
 
     void startedByKeeper(int backend) {
@@ -507,6 +507,7 @@ final class Checker {
         if (primary < 0 || !world.databases.get(primary).isPrimary()) {
             String reason = world.cluster.leader().orElseThrow().vacancy();
             if ((reason.contains("have diverged") && haveDiverged())
+                    || world.databases.stream().allMatch(this::isStoppedByOperator)
                     || (!setBack.isEmpty() && world.availability.mayLackPrimary())) {
                 return;
             }

@@ -324,7 +324,11 @@ final class Faults {
                 && !database.isPromoting()
                 && world.databases.get(primary).isPrimary()) {
             strayed = true;
-            database.strayOff();
+            if (world.checker.lastRecord().isInUse() && world.chance.below(2) == 0) {
+                database.promoteByHand();
+            } else {
+                database.strayOff();
+            }
             world.after(world.chance.between(300, 30_000), () -> strike(Kind.POWER_LOSS, primary));
         }
     }

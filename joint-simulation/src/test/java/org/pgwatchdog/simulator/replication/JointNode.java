@@ -3,6 +3,7 @@ package org.pgwatchdog.simulator.replication;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.pgwatchdog.bridge.engine.BridgeEvent;
 import org.pgwatchdog.core.effect.Effect;
@@ -53,8 +54,7 @@ final class JointNode {
                         this::report,
                         bridge::serverDied,
                         id -> !daemon.replication.wasToldToPromote(id),
-                        daemon.replication::mayResume,
-                        daemon.replication::wasReplaced);
+                        Optional.of(daemon.replication.authority()));
         this.address = new SimPrimaryAddress(world, daemon, core, fencing::writePermission);
         fencing.onChange(address::review, () -> {});
         this.roles = new SimRoles(world, this);
@@ -106,10 +106,15 @@ final class JointNode {
             case Effect.ResubmitQuarantined _ -> bridge.resubmitQuarantined();
             case Effect.PermitPrimary(var backends, var until) -> {
                 MonotonicTime end = SimPrimaryAddress.time(core.virtual(until));
+                if (world.mutant.checksPermits()) {
+                    long millis = core.virtual(until);
+                    afterStep(() -> backends.forEach(id -> world.authority.permitted(id, millis)));
+                }
                 afterStep(() -> fencing.permit(backends, end));
             }
             case Effect.EndPrimary(int backend, boolean orderly) ->
                     afterStep(() -> fencing.end(backend, orderly));
+            case Effect.ReadRecord question -> afterStep(() -> fencing.readRecord(question));
             case Effect.ResumePrimary(int backend) -> afterStep(() -> fencing.resume(backend));
             case Effect.Notice(_, _, var text) -> world.log("core " + daemon.host.id + ": " + text);
             default -> {

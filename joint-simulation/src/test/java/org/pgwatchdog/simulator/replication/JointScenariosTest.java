@@ -3,16 +3,13 @@ package org.pgwatchdog.simulator.replication;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
-import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.pgwatchdog.core.model.NodeId;
 import org.pgwatchdog.replication.epoch.FullCopy;
-import org.pgwatchdog.replication.rules.ClusterRecord;
 import org.pgwatchdog.replication.rules.SynchronousMode;
 import org.pgwatchdog.replication.rules.Trouble;
 import org.pgwatchdog.replication.rules.WalBound;
@@ -21,17 +18,7 @@ import org.pgwatchdog.simulator.replication.SimPostgres.Backup;
 /// Each scenario keeps all promises in the joint simulation, and breaks one if its rule is removed. A is the first primary,
 /// and B and C are its standbys. Times are milliseconds.
 @Tag("slow")
-final class JointScenariosTest {
-    private static final long SEED = Long.getLong("joint.seed", 0);
-
-    /// Long enough for an election and a failover.
-    private static final long FAILOVER = 40_000;
-
-    private JointRun run;
-    private World world;
-    private SimPostgres a;
-    private SimPostgres b;
-    private SimPostgres c;
+final class JointScenariosTest extends ScenarioFixture {
 
     @Test
     void aRestoredPrimaryDoesNotCountAsTheRecordedOne() {
@@ -248,85 +235,6 @@ final class JointScenariosTest {
         assertThat(play(Mutant.NONE, 3, scenario)).isEmpty();
     }
 
-    /// The node of the primary has never led and has missed the failover. It is elected while the successor has its permit.
-    @Test
-    void aNewLeaderDoesNotPermitItsReplacedPrimary() {
-        Runnable scenario =
-                () -> {
-                    assertThat(leader()).isEqualTo(a.host);
-                    world.cluster.detach(a.id);
-                    run.pass(FAILOVER);
-                    SimHost stale = world.hosts.get(world.cluster.primary());
-                    SimHost voter = stale.equals(b.host) ? c.host : b.host;
-                    // The node that has run longer wins the election.
-                    voter.killDaemon();
-                    voter.startDaemon();
-                    run.pass(5000);
-                    world.cluster.detach(voter.id);
-                    run.pass(5000);
-                    stale.separatedUntil[a.id] = world.now() + FAILOVER;
-                    a.host.separatedUntil[stale.id] = world.now() + FAILOVER;
-                    await(() -> world.cluster.primary() == a.id);
-                    run.pass(2000);
-                    a.host.killDaemon();
-                    run.pass(5000);
-                    assertThat(leader()).isEqualTo(stale);
-                    a.host.startDaemon();
-                };
-        assertThat(play(Mutant.NONE, 3, scenario)).isEmpty();
-    }
-
-    /// Only the record shows the failover: the successor is lost before it can write the record itself, and the third node restarts.
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void aFailoverThatAMajorityHasForgottenIsCompleted(boolean daemonOfARestarts) {
-        Runnable scenario =
-                () -> {
-                    a.host.isolatedUntil = Long.MAX_VALUE;
-                    world.cluster.networkChanged();
-                    run.passUntil(() -> b.isPrimary() || c.isPrimary());
-                    SimPostgres successor = b.isPrimary() ? b : c;
-                    SimHost third = b.isPrimary() ? c.host : b.host;
-                    world.faults.powerOff(successor);
-                    assertThat(record().replaced()).containsExactly(a.id);
-                    for (SimHost host :
-                            daemonOfARestarts ? List.of(a.host, third) : List.of(third)) {
-                        host.killDaemon();
-                        host.startDaemon();
-                    }
-                    a.host.isolatedUntil = 0;
-                    world.cluster.networkChanged();
-                    run.awaitService(Checker.NOT_WELL, 2 * FAILOVER);
-                    world.faults.powerOn(successor);
-                };
-        assertThat(play(Mutant.NONE, 3, scenario)).isEmpty();
-    }
-
-    /// The successor's daemon is gone before the promotion ends, so nothing keeps that server from starting as a primary later.
-    @Test
-    void aSupersededSuccessorDoesNotKeepThePermit() {
-        Runnable scenario =
-                () -> {
-                    a.crash();
-                    SimPostgres lost = awaitPromotion();
-                    lost.host.killDaemon();
-                    run.passUntil(lost::isPrimary);
-                    world.faults.powerOff(lost);
-                    run.awaitService(Checker.NOT_WELL, FAILOVER);
-                    SimPostgres primary = world.databases.get(record().primary());
-                    SimPostgres third = world.databases.get(3 - lost.id - primary.id);
-                    world.faults.powerOff(third);
-                    world.faults.powerOff(primary);
-                    world.faults.powerOn(third);
-                    lost.start(false);
-                    world.faults.powerOn(lost);
-                    run.pass(FAILOVER);
-                    assertThat(lost.isPrimary()).isFalse();
-                    world.faults.powerOn(primary);
-                };
-        assertThat(play(Mutant.NONE, 3, scenario)).isEmpty();
-    }
-
     /// After its restart, the standby that has the last commits replays WAL of the previous timeline.
     @Test
     void aReplayingStandbyIsNotDismissed() {
@@ -419,7 +327,9 @@ final class JointScenariosTest {
                     run.pass(20_000);
                     a.overflowed = true;
                     a.crash();
-                    run.awaitService(Availability.NEEDLESS_WAIT, 120_000);
+                    a.host.killDaemon();
+                    a.host.startDaemon();
+                    run.awaitService(Availability.NEEDLESS_WAIT, 60_000);
                 };
         assertThat(play(Mutant.NONE, 2, scenario)).isEmpty();
     }
@@ -428,6 +338,7 @@ final class JointScenariosTest {
     void aSuccessorThatAcknowledgedNothingIsReplacedWithoutTheFormerPrimary() {
         Runnable scenario =
                 () -> {
+                    run.passUntil(() -> b.end == a.end && c.end == a.end);
                     a.crash();
                     a.damaged = true;
                     world.faults.powerOff(awaitPromotion());
@@ -457,11 +368,6 @@ final class JointScenariosTest {
         assertThat(play(Mutant.NONE, 2, scenario)).isEmpty();
     }
 
-    private SimPostgres awaitPromotion() {
-        run.passUntil(() -> b.isPromoting() || c.isPromoting());
-        return b.isPromoting() ? b : c;
-    }
-
     @Test
     void fiveHostsSurviveTheLossOfTwo() {
         Runnable scenario =
@@ -474,28 +380,6 @@ final class JointScenariosTest {
                     await(() -> world.databases.stream().anyMatch(SimPostgres::isPrimary));
                 };
         assertThat(play(Mutant.NONE, 5, scenario)).isEmpty();
-    }
-
-    private void reveals(Mutant mutant, Runnable scenario) {
-        reveals(mutant, 3, scenario);
-    }
-
-    private void reveals(Mutant mutant, int hosts, Runnable scenario) {
-        assertThat(play(Mutant.NONE, hosts, scenario)).isEmpty();
-        assertThat(play(mutant, hosts, scenario).orElse("")).startsWith(mutant.complaint);
-    }
-
-    private Optional<String> play(Mutant mutant, int hosts, Runnable scenario) {
-        return play(mutant, Plan.scripted(hosts), scenario);
-    }
-
-    private Optional<String> play(Mutant mutant, Plan plan, Runnable scenario) {
-        world = new World(SEED, mutant, _ -> plan);
-        run = new JointRun(world);
-        a = world.databases.get(0);
-        b = world.databases.get(1);
-        c = world.databases.get(Math.min(2, plan.size() - 1));
-        return run.run(scenario);
     }
 
     /// C has reached the bound, so only the restored server's own WAL shows that commits are missing.
@@ -514,34 +398,5 @@ final class JointScenariosTest {
         run.pass(20_000);
         a.stop();
         a.restore(backup);
-    }
-
-    /// The cluster must have no primary until the host of this server is back.
-    private void waitsFor(SimPostgres server) {
-        run.pass(FAILOVER);
-        assertThat(world.databases).noneMatch(SimPostgres::isPrimary);
-        world.faults.powerOn(server);
-    }
-
-    private void stall(long millis, SimPostgres... standbys) {
-        for (SimPostgres standby : standbys) {
-            standby.receivesFrom = world.now() + millis;
-        }
-    }
-
-    private void await(BooleanSupplier condition) {
-        long limit = world.now() + FAILOVER;
-        while (!condition.getAsBoolean()) {
-            assertThat(world.now()).as("simulated time").isLessThan(limit);
-            run.pass(100);
-        }
-    }
-
-    private SimHost leader() {
-        return world.cluster.leader().orElseThrow().host;
-    }
-
-    private ClusterRecord record() {
-        return world.checker.lastRecord();
     }
 }

@@ -43,6 +43,18 @@ final class JointSeedsTest {
     }
 
     @Test
+    void allPromisesHoldWithoutEpochs() {
+        Seeds.requireNoComplaint(
+                "upgrade",
+                SEEDS / 2,
+                seed -> World.joint(seed, Mutant.NONE),
+                world -> {
+                    world.lacksEpochs = true;
+                    return play(world);
+                });
+    }
+
+    @Test
     void allPromisesHoldWithFaultsOfTheWal() {
         Seeds.requireNoComplaint(
                 "joint", SEEDS, seed -> World.withWalFaults(seed, Mutant.NONE), this::play);

@@ -21,6 +21,8 @@ enum Mutant {
     ASKS_FOR_NO_SLOT(Checker.NOT_WELL),
     KEEPS_ALL_SLOTS(Checker.SLOT_GROWS),
     IGNORES_THE_RECORD(Checker.UNTRUE_RECORD),
+    PERMITS_WITHOUT_THE_RECORD(AuthorityChecker.UNRECORDED_PERMIT),
+    FOLLOWS_AN_UNVERIFIED_SUCCESSOR(AuthorityChecker.UNVERIFIED_COMMIT),
     STORES_THE_RECORD_ON_ONE_HOST(Checker.UNTRUE_RECORD),
     COMMITS_ALONE_WITHOUT_THE_RECORD(Checker.UNTRUE_RECORD),
     ADDS_A_STANDBY_WITHOUT_THE_RECORD(Checker.UNTRUE_RECORD),
@@ -59,6 +61,11 @@ enum Mutant {
 
     Mutant(String complaint) {
         this.complaint = complaint;
+    }
+
+    /// Whether permits are compared with the record. Other mutants must run on until they break their own promise.
+    boolean checksPermits() {
+        return this == NONE || this == PERMITS_WITHOUT_THE_RECORD;
     }
 
     /// The rules of the watchdog's core.

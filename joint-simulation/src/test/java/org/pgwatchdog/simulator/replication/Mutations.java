@@ -19,6 +19,7 @@ import org.pgwatchdog.database.WalPosition;
 import org.pgwatchdog.replication.Reply;
 import org.pgwatchdog.replication.epoch.FullCopy;
 import org.pgwatchdog.replication.epoch.FullRecord;
+import org.pgwatchdog.replication.epoch.RecordAuthority;
 import org.pgwatchdog.replication.rules.ClusterRecord;
 import org.pgwatchdog.replication.rules.Confirmations;
 import org.pgwatchdog.replication.rules.Confirmations.Sender;
@@ -53,7 +54,9 @@ final class Mutations {
                                     with(one, Receiver.NONE, one.server().synchronousNames())),
                             skipping("Promoter.requireAsChosen"));
             case IGNORES_SYNCHRONOUS_STANDBYS ->
-                    List.of(returning("rules.DataLoss.missingBySettings", Optional.empty()));
+                    List.of(
+                            returning(
+                                    "rules.LossWithoutRecord.missingBySettings", Optional.empty()));
             case PROMOTES_WITHOUT_CATCHING_UP ->
                     List.of(after("rules.Succession.next", Mutations::skipCatchUp));
             case OVERLOOKS_A_PROMOTION ->
@@ -85,7 +88,7 @@ final class Mutations {
                     List.of(before("rules.Succession.recordIs", Mutations::useBoundOfPrimary));
             case RESUMES_A_PRIMARY_WITHOUT_THE_RECORD ->
                     List.of(
-                            returning("Replication.mayResume", true),
+                            returning("RecordedPrimary.mayResume", true),
                             returning("Replication.promotesByRecord", false));
             case PROMOTES_WITHOUT_FINDINGS ->
                     List.of(
@@ -127,6 +130,18 @@ final class Mutations {
 
     private static List<Hook> ofRecord(Mutant mutant) {
         return switch (mutant) {
+            case PERMITS_WITHOUT_THE_RECORD ->
+                    List.of(
+                            returning(
+                                    "RecordedPrimary.decide",
+                                    Optional.of(
+                                            new RecordAuthority.Decision(
+                                                    Long.MAX_VALUE, -1, List.of()))));
+            case FOLLOWS_AN_UNVERIFIED_SUCCESSOR ->
+                    List.of(
+                            before(
+                                    "Epochs.verify",
+                                    call -> call.returns(call.argument(FullRecord.class))));
             case STORES_THE_RECORD_ON_ONE_HOST ->
                     List.of(before("RecordStore.granted", Mutations::pretendMajority));
             case ACTS_BEFORE_A_MAJORITY_HAS_STORED_THE_RECORD ->

@@ -45,6 +45,12 @@ final class Observer {
                         (twin, call) ->
                                 twin.recordIs(withoutBound(call.argument(ClusterRecord.class)))),
                 mirror("next", Observer::failoverStep),
+                Hook.before(
+                        "epoch.FullRecord.withEpochs",
+                        call ->
+                                call.change(
+                                        Boolean.class,
+                                        supported -> supported && !call.daemon.world.lacksEpochs)),
                 Hook.before("Failover.suspendArchives", Observer::promotionOrdered),
                 Hook.after("rules.Upkeep.next", Observer::upkeepStep),
                 Hook.after("rules.SynchronousSet.next", Observer::synchronousStep));

@@ -13,18 +13,11 @@ import org.pgwatchdog.replication.rules.Trouble;
 /// Scenarios for three hosts without a cluster record or fencing, where only the comparison of the servers protects the data. Each keeps
 /// all promises, and breaks one if its rule is removed. A is the first primary, and B and C are its standbys. Times are milliseconds.
 @Tag("slow")
-final class ReplicationScenariosTest {
-    private static final long FAILOVER = 40_000;
-
-    private JointRun run;
-    private World world;
-    private SimPostgres a;
-    private SimPostgres b;
-    private SimPostgres c;
+final class ReplicationScenariosTest extends ScenarioFixture {
 
     @Test
     void theSuccessorFetchesTheCommitsOfADetachedStandby() {
-        reveals(
+        revealsWithoutRecord(
                 Mutant.PROMOTES_WITHOUT_CATCHING_UP,
                 1,
                 () -> {
@@ -37,7 +30,7 @@ final class ReplicationScenariosTest {
 
     @Test
     void aFailoverWaitsForTheStandbyThatHasConfirmedTheLastCommits() {
-        reveals(
+        revealsWithoutRecord(
                 Mutant.IGNORES_SYNCHRONOUS_STANDBYS,
                 1,
                 () -> {
@@ -50,7 +43,7 @@ final class ReplicationScenariosTest {
 
     @Test
     void aStandbyThatWasPromotedByMistakeIsNotAhead() {
-        reveals(
+        revealsWithoutRecord(
                 Mutant.RANKS_BY_TIMELINE_NUMBER,
                 1,
                 () -> {
@@ -62,7 +55,7 @@ final class ReplicationScenariosTest {
 
     @Test
     void aStandbyThatWasFoundAheadOfThePrimaryIsNotPromoted() {
-        reveals(
+        revealsWithoutRecord(
                 Mutant.PROMOTES_DESPITE_A_KNOWN_PROBLEM,
                 0,
                 () -> {
@@ -77,7 +70,7 @@ final class ReplicationScenariosTest {
 
     @Test
     void aSlowPromotionIsNotFollowedByASecondOne() {
-        reveals(
+        revealsWithoutRecord(
                 Mutant.OVERLOOKS_A_PROMOTION,
                 0,
                 () -> {
@@ -89,7 +82,7 @@ final class ReplicationScenariosTest {
 
     @Test
     void aRewindDoesNotBeginAfterThePrimaryWasLost() {
-        reveals(
+        revealsWithoutRecord(
                 Mutant.BELIEVES_AN_OLD_REPORT_OF_THE_PRIMARY,
                 0,
                 () -> {
@@ -104,7 +97,7 @@ final class ReplicationScenariosTest {
 
     @Test
     void aStandbyThatAnOperatorHasDetachedStaysDetached() {
-        reveals(
+        revealsWithoutRecord(
                 Mutant.ATTACHES_WHATEVER_STREAMS,
                 0,
                 () -> {
@@ -127,12 +120,14 @@ final class ReplicationScenariosTest {
     }
 
     /// @param confirmations zero for asynchronous replication
-    private void reveals(Mutant mutant, int confirmations, Runnable scenario) {
-        assertThat(play(Mutant.NONE, confirmations, scenario)).isEmpty();
-        assertThat(play(mutant, confirmations, scenario).orElse("")).startsWith(mutant.complaint);
+    private void revealsWithoutRecord(Mutant mutant, int confirmations, Runnable scenario) {
+        assertThat(playWithoutRecord(Mutant.NONE, confirmations, scenario)).isEmpty();
+        assertThat(playWithoutRecord(mutant, confirmations, scenario).orElse(""))
+                .startsWith(mutant.complaint);
     }
 
-    private Optional<String> play(Mutant mutant, int confirmations, Runnable scenario) {
+    private Optional<String> playWithoutRecord(
+            Mutant mutant, int confirmations, Runnable scenario) {
         var plan =
                 new Plan(
                         3,
@@ -145,11 +140,7 @@ final class ReplicationScenariosTest {
                         -1,
                         SynchronousMode.OFF,
                         false);
-        world = new World(Long.getLong("joint.seed", 0), mutant, _ -> plan);
-        run = new JointRun(world);
-        a = world.databases.get(0);
-        b = world.databases.get(1);
-        c = world.databases.get(2);
+        create(mutant, plan);
         return world.run(() -> {
             run.pass(15_000);
             scenario.run();

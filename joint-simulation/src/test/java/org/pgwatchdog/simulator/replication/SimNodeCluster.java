@@ -7,6 +7,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.pgwatchdog.bridge.engine.BridgeEvent;
+import org.pgwatchdog.core.event.Event;
 import org.pgwatchdog.core.model.NodeId;
 import org.pgwatchdog.daemon.failover.Leadership;
 import org.pgwatchdog.replication.Cluster;
@@ -240,6 +241,16 @@ record SimNodeCluster(SimDaemon daemon) implements Cluster, EvidenceSource {
     @Override
     public void promoted(int backend) {
         node().bridge.offer(new BridgeEvent.Promoted(backend));
+    }
+
+    @Override
+    public void primaryRecorded(long version, int backend) {
+        node().core.offer(new Event.PrimaryRecorded(0, version, backend, List.of()));
+    }
+
+    @Override
+    public void primaryChanges(long version) {
+        primaryRecorded(version, Event.PrimaryRecorded.CHANGING);
     }
 
     @Override

@@ -537,6 +537,12 @@ final class SimPostgres {
         standby = true;
     }
 
+    /// The same, but the server keeps running as a primary.
+    void promoteByHand() {
+        strayOff();
+        standby = false;
+    }
+
     void crash() {
         if (phase == Phase.RUNNING) {
             halt(Phase.CRASHED);

@@ -12,6 +12,7 @@ import org.pgwatchdog.simulator.VirtualScheduler;
 final class World {
     private static final long NANOS = 1_000_000;
     private static final long TICK = 100;
+    private static final long CHECK = 1000;
 
     /// Before the faults, in some runs: only then `Upkeep` believes that a detachment is an operator's.
     private static final long CALM = 100_000;
@@ -33,6 +34,9 @@ final class World {
     /// How often a leader has handed over for that reason.
     int leaderMoves;
 
+    /// Whether the record has no epochs, as during an upgrade from release 0.2.0; set before the run begins.
+    boolean lacksEpochs;
+
     /// `replication_slots_on_standbys`; set before the run begins.
     boolean slotsOnStandbys;
 
@@ -51,6 +55,7 @@ final class World {
     final JointWatchdogs cluster;
     final Faults faults;
     final Checker checker;
+    final AuthorityChecker authority;
     final Availability availability = new Availability(this);
 
     /// All that has happened, for the report of a failure.
@@ -106,6 +111,7 @@ final class World {
         this.cluster = new JointWatchdogs(this, seed);
         this.faults = new Faults(this);
         this.checker = new Checker(this, first);
+        this.authority = new AuthorityChecker(this);
     }
 
     /// Plays it to its end, and gives the checker's complaint if it has one.
@@ -122,7 +128,12 @@ final class World {
         try {
             begin();
             scenario.run();
-            cluster.runUntil(now() + HEALING);
+            for (long passed = 0; passed < HEALING; passed += CHECK) {
+                cluster.runUntil(now() + CHECK);
+                if (checker.lastRecord().isInUse()) {
+                    availability.check(CHECK);
+                }
+            }
             checker.finish();
             return Optional.empty();
         } catch (Checker.Complaint complaint) {
@@ -154,6 +165,7 @@ final class World {
         }
         cluster.tick();
         checker.tick();
+        authority.tick();
         after(TICK, this::tick);
     }
 

@@ -2,11 +2,13 @@ package org.pgwatchdog.replication.epoch;
 
 import java.util.Collections;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import org.pgwatchdog.database.WalPosition;
 import org.pgwatchdog.replication.report.WalEnd;
 import org.pgwatchdog.replication.rules.ClusterRecord;
 import org.pgwatchdog.replication.rules.Report;
+import org.pgwatchdog.replication.rules.Rollback;
 import org.pgwatchdog.replication.rules.WalBound;
 
 /// One version of the cluster record, with the fields that format 3 adds. The `base` is true by itself, so nodes of earlier releases
@@ -48,6 +50,29 @@ public record FullRecord(
     /// Returns the version with this base, whose primary an operator has chosen.
     public FullRecord accepting(ClusterRecord next) {
         return new FullRecord(next, promotions.accepting(next), laterFields);
+    }
+
+    /// Returns the next version with the same contents.
+    public FullRecord renewed() {
+        return new FullRecord(nextBase(), promotions, laterFields);
+    }
+
+    /// Whether this primary continues the recorded history on a timeline that no failover has begun, as after a promotion by hand.
+    ///
+    /// @param names the `application_name` of each backend
+    public boolean mayAdopt(Report server, Map<Integer, String> names) {
+        String systemId = base.bound().systemId();
+        return (server.is(Report.State.PRIMARY) || server.is(Report.State.UNKNOWN))
+                && (systemId.isEmpty() || systemId.equals(server.systemId()))
+                && !base.replaced().contains(server.backend())
+                && !base.forked().contains(server.backend())
+                && !promotions.hasDiscarded(server)
+                && Rollback.mayBeLaterPrimary(base, server, names);
+    }
+
+    /// Returns the version that names this primary. The bound remains, so that no server loses commits that it lacks.
+    public FullRecord adopting(Report server) {
+        return followedBy(base.writtenBy(server.backend(), server.timeline(), Set.of()));
     }
 
     /// Returns the second phase of a promotion; this version unless the report verifies it.

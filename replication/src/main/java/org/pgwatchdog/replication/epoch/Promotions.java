@@ -8,7 +8,9 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.pgwatchdog.database.WalPosition;
 import org.pgwatchdog.replication.report.OwnPromotion;
+import org.pgwatchdog.replication.report.WalEnd;
 import org.pgwatchdog.replication.rules.ClusterRecord;
+import org.pgwatchdog.replication.rules.Details;
 import org.pgwatchdog.replication.rules.Report;
 import org.pgwatchdog.replication.rules.WalHistory;
 
@@ -121,6 +123,15 @@ public record Promotions(Epoch epoch, Map<Integer, End> superseded, Map<Integer,
                         .mapToLong(WalPosition::offset)
                         .max()
                         .orElse(0));
+    }
+
+    /// Returns the report of a server with only the WAL that belongs to the cluster's history. One that has had no source since its
+    /// abandoned promotion cannot have confirmed a later commit.
+    public Report withoutAbandonedWal(Report server) {
+        OptionalLong from = abandonedFrom(server);
+        return from.orElse(0) > 0 && server.has(Details.Flag.ISOLATED)
+                ? WalEnd.truncated(server, WalEnd.positionAt(server, from.getAsLong()))
+                : server;
     }
 
     /// Whether this server has written abandoned WAL at positions that the primary's history has too. Neither PostgreSQL nor `pg_rewind`

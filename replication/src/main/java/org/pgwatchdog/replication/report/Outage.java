@@ -5,6 +5,9 @@ import org.pgwatchdog.replication.rules.Report;
 
 /// Decides from its report whether the cluster's primary can return to service by itself.
 public final class Outage {
+    /// A server whose recovery has been idle for this long has probably reached the end of its WAL. If not, its promotion waits for the rest.
+    private static final long IDLE_MILLIS = 5000;
+
     private Outage() {}
 
     /// Whether the server does not respond, or is down for a reason that needs an operator.
@@ -25,6 +28,6 @@ public final class Outage {
                 || (server.is(Report.State.STARTING)
                         && server.has(Details.Flag.ISOLATED)
                         && replay.pending()
-                        && !ReplayTime.isAdvancing(server));
+                        && replay.idleMillis() >= IDLE_MILLIS);
     }
 }

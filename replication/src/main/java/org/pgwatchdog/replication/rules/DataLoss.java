@@ -52,7 +52,7 @@ record DataLoss(
         return counts ? Lineage.of(one).bytesMissingIn(Lineage.of(furthest)) : 0;
     }
 
-    private boolean isLost(Report one) {
+    boolean isLost(Report one) {
         return one.backend() == wish.lost();
     }
 
@@ -98,16 +98,17 @@ record DataLoss(
     Optional<String> missingCommit() {
         return missingByRecord()
                 .or(this::missingByBound)
-                .or(() -> recordNamesLostPrimary() ? Optional.empty() : missingBySettings());
+                .or(() ->
+                        recordNamesLostPrimary()
+                                ? Optional.empty()
+                                : new LossWithoutRecord(this).missingBySettings());
     }
 
     private Optional<String> missingByRecord() {
         Optional<Report> primary =
                 standbys.stream().filter(one -> one.backend() == record.primary()).findFirst();
         if (!record.isInUse()
-                || primary.filter(this::isComplete)
-                        .filter(record.bound()::isReachedBy)
-                        .isPresent()) {
+                || primary.filter(this::isComplete).filter(this::hasReachedBound).isPresent()) {
             return Optional.empty();
         }
         if (record.standbys().isEmpty() && primary.filter(WalEnd::isDamaged).isPresent()) {
@@ -134,6 +135,15 @@ record DataLoss(
                                         .collect(Collectors.joining(", and on ")));
     }
 
+    /// A damaged record does not show that the server was set back, so the WAL after it counts.
+    private boolean hasReachedBound(Report server) {
+        return record.bound()
+                .isReachedBy(
+                        WalEnd.isDamaged(server)
+                                ? WalEnd.truncated(server, WalEnd.of(server))
+                                : server);
+    }
+
     /// The servers' numbers can be misleading. For example, a copy of B has confirmed commits under the name of B.
     private Optional<String> missingByBound() {
         return record.bound().isReachedBy(furthest)
@@ -148,40 +158,12 @@ record DataLoss(
                                 + " or on a former primary");
     }
 
-    private Optional<String> missingBySettings() {
-        if (standbys.stream().filter(this::isComplete).anyMatch(this::isLost)) {
-            // The old primary has everything that it acknowledged.
-            return Optional.empty();
-        }
-        List<Integer> missing =
-                unknown.stream().map(Report::backend).filter(id -> id != wish.lost()).toList();
-        // Suppose that A was the primary, and B alone confirmed its last commits. B was promoted
-        // and is now lost, while A is down. Unless C has reached B's timeline, it may lack those
-        // commits.
-        List<Integer> writers =
-                hasReachedLostPrimary()
-                        ? List.of(wish.lost())
-                        : Stream.concat(Stream.of(wish.lost()), missing.stream()).toList();
-        return Stream.concat(Stream.of(wish.lastPrimary()), standbys.stream())
-                .map(one -> one.server().synchronousNames())
-                .filter(setting ->
-                        writers.stream().anyMatch(writer -> mayBeLost(setting, writer, missing)))
-                .findFirst()
-                .map(setting ->
-                        "with synchronous_standby_names = '"
-                                + setting
-                                + "', a committed transaction may exist only on "
-                                + (missing.isEmpty()
-                                        ? "a standby that is not a backend"
-                                        : describe(missing.getFirst())));
-    }
-
     /// Whether this one of the standbys has no WAL beyond a damaged record that the others lack.
-    private boolean isComplete(Report standby) {
+    boolean isComplete(Report standby) {
         return unknown.stream().noneMatch(one -> one.backend() == standby.backend());
     }
 
-    private String describe(int backend) {
+    String describe(int backend) {
         if (standbys.stream().filter(this::isComplete).anyMatch(one -> one.backend() == backend)) {
             return "backend "
                     + backend
@@ -197,32 +179,6 @@ record DataLoss(
                                 + ", which cannot take part in the failover: "
                                 + Fitness.whyNotComparable(one))
                 .orElse("backend " + backend + ", which does not answer");
-    }
-
-    private boolean hasReachedLostPrimary() {
-        List<Relation> relations =
-                Stream.concat(Stream.of(wish.lastPrimary()), unknown.stream())
-                        .filter(one -> isLost(one) && one.timeline() > 0)
-                        .map(one -> Timelines.relation(one, furthest))
-                        .toList();
-        return !relations.isEmpty()
-                && relations.stream()
-                        .allMatch(it -> it == Relation.SAME_TIMELINE || it == Relation.ANCESTOR);
-    }
-
-    /// Whether `writer` could have had a commit confirmed without any of the standbys that are compared. The possible
-    /// confirming servers are the lost primary and the missing backends, except `writer` itself, and standbys that are
-    /// not backends.
-    ///
-    /// For example, the writer A is lost and C is missing. With `ANY 1 (b, c)`, C alone could confirm a commit, so B
-    /// may lack it. With `ANY 2 (b, c)`, B had to confirm every commit.
-    private boolean mayBeLost(String setting, int writer, List<Integer> missing) {
-        List<String> confirmers =
-                Stream.concat(Stream.of(wish.lost()), missing.stream())
-                        .filter(id -> id != writer)
-                        .map(id -> names.getOrDefault(id, ""))
-                        .toList();
-        return SynchronousStandbys.of(setting).mayBeLost(names.values(), confirmers);
     }
 
     /// An amount of WAL in the units of `pg_size_pretty`.

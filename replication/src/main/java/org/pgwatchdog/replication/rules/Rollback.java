@@ -145,14 +145,6 @@ public final class Rollback {
                 && primary.timeline() <= record.highestTimelineBesides(record.primary());
     }
 
-    /// Whether this standby must not follow a primary that the record lists as replaced. It would confirm commits that the successor
-    /// lacks, or lose those of the successor in a rewind. Only the successor itself may follow, unless it has been promoted.
-    static boolean isReservedForSuccessor(ClusterRecord record, Report primary, Report standby) {
-        return record.replaced().contains(primary.backend())
-                && (standby.backend() != record.primary()
-                        || standby.timeline() > record.timeline());
-    }
-
     /// Why this server must not follow that primary, be rewound or be replaced automatically; [Trouble#NONE] if it may.
     public static Trouble ofStandby(ClusterRecord record, Report server, Report primary) {
         if (server.timeline() == 0) {

@@ -13,8 +13,8 @@ import java.util.function.IntPredicate;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.pgwatchdog.replication.epoch.FullRecord;
 import org.pgwatchdog.replication.epoch.Promotions;
-import org.pgwatchdog.replication.fitness.ReportFindings;
 import org.pgwatchdog.replication.report.Outage;
 import org.pgwatchdog.replication.report.ReplayTime;
 import org.pgwatchdog.replication.report.WalEnd;
@@ -40,8 +40,10 @@ public final class Succession {
     /// How long a server that has more WAL than the standbys may take to start again.
     static final Duration PATIENCE = Duration.ofSeconds(10);
 
-    /// After a promotion that has taken this long, the caller must read the record again. Its host may have been frozen
-    /// while another leader promoted another server.
+    /// The duration from which a promotion counts as slow.
+    ///
+    /// @deprecated the caller must check the record after every promotion
+    @Deprecated(since = "0.3.0")
     public static final Duration SLOW_PROMOTION = Duration.ofSeconds(1);
 
     /// If no limit on lost WAL is set, the failover waits for a crashed server that is ahead of the standbys by more
@@ -50,7 +52,7 @@ public final class Succession {
 
     static final String FORCE = "; to accept the loss, run: pgwatchdog database promote --force";
 
-    private static final Comparator<Report> BY_LSN =
+    static final Comparator<Report> BY_LSN =
             Comparator.comparingLong(one -> one.position().offset());
 
     private final Map<Integer, String> names;
@@ -206,8 +208,10 @@ public final class Succession {
         return lossBytes;
     }
 
-    /// Whether the cluster must be told of the recorded successor before its promotion. This is the case if the backend status
-    /// names another standby as the primary. That standby may still hold the permit, and the successor would stay suspended.
+    /// Whether the backend status names a third server as the primary.
+    ///
+    /// @deprecated the permit follows the record, so no announcement is needed
+    @Deprecated(since = "0.3.0")
     public boolean mustAnnounce(int successor, ClusterView view) {
         int named = view.primary();
         return record.isInUse() && named >= 0 && named != successor && named != wish.lost();
@@ -227,9 +231,7 @@ public final class Succession {
             int last = record.isInUse() ? record.primary() : wish.lastPrimary().backend();
             return MaintenanceMode.insteadOfFailover(view, reports, last);
         }
-        if (isRecordedPrimaryLockedOut(view, reports)) {
-            return new Step.Attach(record.primary());
-        }
+
         Optional<String> systemId = systemId(reports);
         if (systemId.isEmpty()) {
             return new Step.Wait(
@@ -257,21 +259,6 @@ public final class Succession {
                 .orElseGet(() -> amongStandbys(elapsed, view, all, strays));
     }
 
-    /// Whether the recorded primary is suspended because of an outdated backend status, in which the only attached backend is a
-    /// former primary that does not respond. The cluster never detaches its only attached backend, so the recorded primary has to
-    /// be attached first. The report of a suspended server has only what its node reads from its files.
-    private boolean isRecordedPrimaryLockedOut(ClusterView view, Collection<Report> reports) {
-        int named = view.primary();
-        List<Report> silent = reports.stream().filter(one -> one.is(State.UNKNOWN)).toList();
-        return !wish.forced()
-                && named != wish.lost()
-                && named != record.primary()
-                && view.attached().equals(Set.of(named))
-                && silent.stream().anyMatch(one -> one.backend() == named)
-                && silent.stream()
-                        .anyMatch(one -> one.backend() == record.primary() && one.timeline() > 0);
-    }
-
     private boolean isStray(Report one, List<Report> copies, ClusterView view) {
         if (isDiscarded(one)) {
             // If the operator chooses it, it must restart as a standby and get a new timeline.
@@ -280,11 +267,22 @@ public final class Succession {
         if (isForced(one) || (wish.forced() && one.backend() == promoted)) {
             return false;
         }
-        return Rollback.isLateSuccessor(record, one)
-                || (one.backend() != promoted
-                        && !isRecordedSuccessor(one)
-                        && !isRivalledByLateSuccessor(one, copies)
-                        && timelines.isStray(one, copies, view, wish, promotions.epoch()));
+        return one.backend() != record.primary()
+                && (Rollback.isLateSuccessor(record, one)
+                        || hasUnrecordedTimeline(one, copies)
+                        || (one.backend() != promoted
+                                && timelines.isStray(one, copies, view, wish, promotions.epoch())));
+    }
+
+    /// Whether this fenced server has begun a timeline without entering the record, and lacks WAL of another server. It has had no permit, so
+    /// that timeline replaces nothing.
+    private boolean hasUnrecordedTimeline(Report one, List<Report> copies) {
+        return record.isInUse()
+                && (one.has(Flag.ISOLATED) || one.is(State.UNKNOWN))
+                && one.timeline() > record.timeline()
+                && !record.replaced().contains(one.backend())
+                && one.backend() != wish.lastPrimary().backend()
+                && copies.stream().anyMatch(other -> other.timeline() > 0 && !one.hasAllOf(other));
     }
 
     /// Whether this server is on the timeline of a promotion that has failed its verification or has been superseded.
@@ -293,26 +291,12 @@ public final class Succession {
                 || (!wish.forced() && promotions.epoch().isBypassedBy(one));
     }
 
-    /// Whether this is the recorded primary, and another server was wrongly promoted beside it. That server may be the last
-    /// primary that this node has seen, so a comparison with it proves nothing.
-    private boolean isRivalledByLateSuccessor(Report one, List<Report> copies) {
-        return one.backend() == record.primary()
-                && copies.stream().anyMatch(other -> Rollback.isLateSuccessor(record, other));
-    }
-
     /// Whether this server has the version of a forked timeline from which the cluster does not continue ([Rollback]).
     /// A forked server that the operator chooses must first restart as a standby, so that it gets a new timeline.
     private boolean isOnOtherFork(Report one) {
         return (wish.forced() && record.forked().contains(wish.preferred()))
                 ? (!isForced(one) || one.is(State.PRIMARY))
                 : record.forked().contains(one.backend());
-    }
-
-    /// Whether an earlier failover has chosen this server in place of the same primary.
-    private boolean isRecordedSuccessor(Report one) {
-        return one.backend() == record.primary()
-                && (record.replaced().contains(wish.lost())
-                        || Rollback.isSuperseded(record, wish.lastPrimary()));
     }
 
     private boolean isForced(Report one) {
@@ -333,9 +317,7 @@ public final class Succession {
     private Optional<Step> amongPrimaries(
             Duration elapsed, ClusterView view, List<Report> all, List<Report> strays) {
         List<Report> latest =
-                onLatestTimeline(view, all).stream()
-                        .filter(one -> !isFormerPrimary(one, view))
-                        .toList();
+                onLatestTimeline(view, all).stream().filter(one -> mayRemainPrimary(one)).toList();
         for (Report one : all) {
             if (one.is(State.PROMOTING)) {
                 return Optional.of(
@@ -367,19 +349,20 @@ public final class Succession {
         return Optional.empty();
     }
 
-    /// Whether this detached server still runs as a primary, although the record shows that it was replaced. It can take part in the
-    /// failover only as a standby.
-    private boolean isFormerPrimary(Report one, ClusterView view) {
-        return one.is(State.PRIMARY)
-                && !wish.forced()
-                && !view.isAttached(one.backend())
-                && Rollback.hasLostItsRole(record, one);
+    /// A primary that the record neither names nor can adopt takes part in the failover only as a standby.
+    private boolean mayRemainPrimary(Report one) {
+        return !one.is(State.PRIMARY)
+                || wish.forced()
+                || !record.isInUse()
+                || one.backend() == record.primary()
+                || new FullRecord(record, promotions, Map.of()).mayAdopt(one, names);
     }
 
     private List<Report> onLatestTimeline(ClusterView view, List<Report> servers) {
         int last = record.isInUse() ? record.primary() : wish.lost();
         int decided = promoted >= 0 ? promoted : wish.forced() ? wish.preferred() : last;
-        return timelines.onLatest(servers, view, wish.lastPrimary(), decided, record);
+        return timelines.onLatest(
+                servers, view, wish.lastPrimary(), decided, record, promotions.epoch());
     }
 
     /// Waits for an operator if two timelines have diverged and nothing shows which one belongs to the cluster.
@@ -547,7 +530,7 @@ public final class Succession {
                         && all.stream()
                                 .filter(Outage::isLasting)
                                 .map(Report::backend)
-                                .filter(id -> id != wish.lost())
+                                .filter(id -> id != wish.lost() || id == promoted)
                                 .anyMatch(id -> view.attached().equals(Set.of(id)));
         return all.stream()
                 .filter(one -> isStuck && one.is(State.STANDBY))
@@ -634,7 +617,9 @@ public final class Succession {
                         .map(Report::systemId)
                         .distinct()
                         .toList();
-        return ids.size() > 1 ? Optional.empty() : Optional.of(ids.isEmpty() ? "" : ids.getFirst());
+        return ids.size() > 1
+                ? Optional.empty()
+                : Optional.of(ids.isEmpty() ? recorded : ids.getFirst());
     }
 
     private Step choose(
@@ -716,7 +701,9 @@ public final class Succession {
                         all.stream()
                                 .filter(one -> !isCompared.test(one) && !isSuperseded.test(one)),
                         strays.stream()
-                                .filter(one -> Lineage.of(one).continues(Lineage.of(furthest))))
+                                .filter(one ->
+                                        Lineage.of(promotions.withoutAbandonedWal(one))
+                                                .continues(Lineage.of(furthest))))
                 .toList();
     }
 
@@ -728,7 +715,7 @@ public final class Succession {
                 .orElse("no standby answers");
     }
 
-    private static String cannotBePromoted(Report one, String reason) {
+    static String cannotBePromoted(Report one, String reason) {
         return "backend " + one.backend() + " cannot be promoted: " + reason;
     }
 
@@ -757,9 +744,9 @@ public final class Succession {
                                                 && !one.has(Flag.RELOAD_FAILS)
                                                 && mayCatchUp(one)))
                         .toList();
-        List<Report> serving = withoutUnfit(candidates);
         Optional<Report> candidate =
-                serving.stream().max(preference(new ReplayRanking(serving, furthest)));
+                new SuccessorRanking(wish, limits, planned, promoted, besideLeader)
+                        .best(candidates, furthest);
         if (candidate.isPresent() && !candidate.get().hasAllOf(furthest)) {
             return new Step.CatchUp(candidate.get().backend(), furthest.backend());
         }
@@ -779,49 +766,6 @@ public final class Succession {
         return new Step.Promote(id);
     }
 
-    /// Leaves out the standbys that could not serve clients if another one could, even after a longer replay. A standby that has
-    /// already been chosen remains.
-    private List<Report> withoutUnfit(List<Report> candidates) {
-        boolean hasAlternative =
-                candidates.stream()
-                        .anyMatch(one -> Fitness.servesApplications(one) && Fitness.replays(one));
-        return candidates.stream()
-                .filter(one ->
-                        !hasAlternative
-                                || Fitness.servesApplications(one)
-                                || one.backend() == promoted
-                                || one.backend() == wish.preferred())
-                .toList();
-    }
-
-    /// Orders equally safe successors, the best one last.
-    private Comparator<Report> preference(ReplayRanking replay) {
-        return Comparator.comparing(this::isForced)
-                .thenComparing(replay::isAmongFirst)
-                .thenComparing(this::isPrepared)
-                .thenComparing(Fitness::replaysPromptly)
-                // If the reply to a promotion is lost, choose that standby again.
-                .thenComparing(one -> one.backend() == promoted)
-                .thenComparing(one -> !one.has(Flag.RELOAD_FAILS))
-                .thenComparing(one -> one.backend() == wish.preferred())
-                .thenComparing(Fitness::servesApplications)
-                .thenComparingInt(one -> limits.rankOf(one.backend()))
-                .thenComparingInt(one -> -LogicalSlots.missingOn(one, wish.lastPrimary()).size())
-                .thenComparing(one -> ReportFindings.isFullySuitable(one, wish.lastPrimary()))
-                .thenComparing(replay.byReadiness())
-                .thenComparing(BY_LSN)
-                .thenComparing(one -> besideLeader.test(one.backend()));
-    }
-
-    /// Whether this is the successor that a switchover has prepared. The shutdown of a busy primary leaves it a backlog.
-    private boolean isPrepared(Report one) {
-        return planned
-                && one.backend() == wish.preferred()
-                && (promoted < 0 || promoted == one.backend())
-                && !one.has(Flag.RELOAD_FAILS)
-                && Fitness.replays(one);
-    }
-
     /// Whether this standby may fetch WAL from another standby. A former primary stays isolated unless it is the
     /// preferred successor. In that case its host may be the only one that has the permit to write.
     private boolean mayCatchUp(Report one) {
@@ -829,7 +773,7 @@ public final class Succession {
                 && (!one.has(Flag.ISOLATED) || one.backend() == wish.preferred());
     }
 
-    private static String mayBePrimary(Report one) {
+    static String mayBePrimary(Report one) {
         return "backend "
                 + one.backend()
                 + " does not answer, and may have been the last primary"
@@ -850,18 +794,7 @@ public final class Succession {
             return Optional.of("too few nodes answer to read the cluster record" + FORCE);
         }
         if (wish.lost() < 0 && !loss.isRecorded()) {
-            return unknown.stream()
-                    .filter(one -> !one.is(State.EMPTY) || mayHaveBeenPrimary(one))
-                    .filter(one ->
-                            !WalEnd.isDamaged(one)
-                                    || DataLoss.requiresStandbys(one)
-                                    || !limits.permitsLoss(loss.bytesOnlyOn(one)))
-                    .findFirst()
-                    .map(one ->
-                            one.is(State.STANDBY)
-                                    ? cannotBePromoted(one, Fitness.whyNotComparable(one))
-                                            + (WalEnd.isDamaged(one) ? FORCE : "")
-                                    : mayBePrimary(one));
+            return new LossWithoutRecord(loss).unknownPrimaryAmong(unknown, limits);
         }
         for (Report one : unknown) {
             if (isWorthWaitingFor(one, loss) && elapsed.compareTo(PATIENCE) < 0) {
@@ -875,16 +808,6 @@ public final class Succession {
                 .or(() -> excessiveLoss(loss))
                 .map(reason -> reason + FORCE)
                 .or(() -> silentSuccessor(view, unknown));
-    }
-
-    /// Whether a server with an empty data directory may have been the last primary. The directory can be the mount
-    /// point of a file system that is not mounted yet.
-    ///
-    /// For example, after all hosts have rebooted, the directory of the last primary A is empty. Its latest commits may
-    /// still be on the unmounted disk, so an empty directory is no reason to promote B or C.
-    private boolean mayHaveBeenPrimary(Report one) {
-        int last = wish.preferred() >= 0 ? wish.preferred() : wish.lastPrimary().backend();
-        return last < 0 || last == one.backend();
     }
 
     private boolean isWorthWaitingFor(Report one, DataLoss loss) {

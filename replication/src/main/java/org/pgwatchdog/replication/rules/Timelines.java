@@ -122,7 +122,8 @@ final class Timelines {
             ClusterView view,
             Report lastPrimary,
             int decided,
-            ClusterRecord record) {
+            ClusterRecord record,
+            Epoch epoch) {
         List<Report> known = servers.stream().filter(one -> one.timeline() > 0).toList();
         List<Report> tips =
                 known.stream()
@@ -131,7 +132,12 @@ final class Timelines {
                                         .noneMatch(it -> relation(it, one) == Relation.DESCENDANT))
                         .toList();
         Predicate<Report> plausible =
-                one -> !record.isInUse() || mayHaveLatestCommits(one, tips, record);
+                one ->
+                        !record.isInUse()
+                                || (epoch.isStored()
+                                        ? belongsTo(epoch, one, record)
+                                        : new RecordWithoutEpochs(record)
+                                                .mayHaveLatestCommits(one, tips, upstreamOf(one)));
         Comparator<Report> evidence =
                 Comparator.<Report, Boolean>comparing(one -> one.backend() == decided)
                         .thenComparing(one -> record.bound().isReachedBy(one))
@@ -151,27 +157,11 @@ final class Timelines {
                 .toList();
     }
 
-    /// Until a successor has written the record, its timeline is known only to be later than those of the servers that it has replaced.
-    /// A timeline below the recorded one cannot be the successor's, and was abandoned by an earlier failover.
-    private boolean mayHaveLatestCommits(Report one, List<Report> tips, ClusterRecord record) {
-        boolean isOfSuccessor =
-                (!record.replaced().contains(one.backend()) || hasFollowed(one, record.primary()))
-                        && tips.stream().allMatch(other -> other.timeline() <= one.timeline());
-        boolean othersAreAbandoned =
-                one.timeline() == record.timeline()
-                        && tips.stream()
-                                .allMatch(other ->
-                                        other.backend() == one.backend()
-                                                || other.timeline() < record.timeline());
+    /// Whether this server has the WAL with which the epoch has begun.
+    private static boolean belongsTo(Epoch epoch, Report one, ClusterRecord record) {
         return record.isContinuedBy(Lineage.of(one))
-                && (record.replaced().isEmpty() || isOfSuccessor || othersAreAbandoned);
-    }
-
-    /// A former primary is pointed at another server only after their timelines have been compared, so it then has no timeline of its own.
-    private boolean hasFollowed(Report one, int primary) {
-        return one.is(State.STANDBY)
-                && !one.has(Details.Flag.ISOLATED)
-                && upstreamOf(one) == primary;
+                && epoch.isReachedBy(one)
+                && (epoch.start().offset() == 0 || epoch.hasTimelineOf(one));
     }
 
     /// Returns the relation of the first server's timeline to the second server's timeline.

@@ -287,12 +287,13 @@ public final class Upkeep {
         }
         if (primary == backend
                 && view.isAttached(backend)
-                && (Rollback.isLateSuccessor(bindingRecord(), own) || hasLostItsRole(own))) {
+                && !promotions.epoch().isStored()
+                && new RecordWithoutEpochs(bindingRecord())
+                        .mustStepDown(own, standby.isInStateFor(STALLED))) {
             // This begins a failover, which finds the recorded primary.
             return Step.DETACH;
         }
-        if (means.local() && own.is(State.PRIMARY) && promotions.hasDiscarded(own)) {
-            // It could otherwise hold the permit that the recorded primary needs.
+        if (means.local() && own.is(State.PRIMARY) && promotions.isIncomplete(own)) {
             return Step.DEMOTE;
         }
         boolean isTwin = source.filter(it -> promotions.isTwin(own, it, history)).isPresent();
@@ -501,18 +502,11 @@ public final class Upkeep {
         return Step.REST;
     }
 
-    /// Whether this primary was replaced. A suspended one is judged by its files, because it may get a permit at any moment. One
-    /// with a later timeline than the record shows may have been promoted again, and gets time to read the current record.
-    private boolean hasLostItsRole(Report own) {
-        boolean runs = own.is(State.PRIMARY) || (own.is(State.UNKNOWN) && own.timeline() > 0);
-        boolean staysListed =
-                bindingRecord().replaced().contains(backend) && standby.isInStateFor(STALLED);
-        return runs && (Rollback.hasLostItsRole(bindingRecord(), own) || staysListed);
-    }
-
+    /// A standby follows only the recorded primary.
     private boolean mayFollow(Report own, Report source) {
-        return !Rollback.isSuperseded(bindingRecord(), source)
-                && !Rollback.isReservedForSuccessor(bindingRecord(), source, own);
+        return (promotions.epoch().isStored() && !maintenance)
+                ? source.backend() == promotions.epoch().primary()
+                : new RecordWithoutEpochs(bindingRecord()).mayFollow(own, source);
     }
 
     /// In maintenance mode, the operator may have chosen another primary than the recorded one.

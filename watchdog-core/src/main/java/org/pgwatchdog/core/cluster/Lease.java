@@ -262,7 +262,7 @@ public final class Lease {
         Optional<LeaseQuestions.Question> asked = questions.find(id);
         asked.ifPresent(question -> {
             question.repliers.add(from.id());
-            cluster.permits().answered(from, id);
+            cluster.permits().answered(from, id, question.asked);
         });
         asked.filter(question -> counts(from, question, vote))
                 .ifPresent(question -> {

@@ -61,6 +61,11 @@ public final class PrimaryGuard {
         return until;
     }
 
+    /// Whether this node's last permit has included that backend.
+    boolean allows(int backend) {
+        return allowed.contains(backend);
+    }
+
     // What the driver reports.
 
     /// Handles the driver's report on the local backends. A change is sent to the leader immediately, because the
@@ -174,15 +179,15 @@ public final class PrimaryGuard {
         PrimaryPermits permits = cluster.permits();
         if (cluster.leadsLocally() && cluster.lease().permits()) {
             resume(permits.resumingOf(report()));
-            if (!permits.isDecided()) {
+            if (!permits.isDecidedFor(guarded)) {
                 return;
             }
             MonotonicTime end =
                     permits.isLimited() && !isIndispensable()
                             ? cluster.lease().ends()
                             : MonotonicTime.NEVER;
-            permits.inherited().granted(cluster.lease().ends());
             permit(permits.allowedOf(guarded), end);
+            permits.noteIssued(allowed);
             end(permits.endingOf(report()), permits.isOrderly());
         } else if (isIndispensable() && until.equals(MonotonicTime.ZERO)) {
             permit(guarded, MonotonicTime.NEVER);

@@ -7,14 +7,11 @@ import java.util.TreeMap;
 import org.pgwatchdog.core.message.FailoverRequest;
 import org.pgwatchdog.core.message.GuardedDatabases;
 import org.pgwatchdog.core.message.PrimaryPermit;
-import org.pgwatchdog.core.message.PrimaryRole;
-import org.pgwatchdog.core.model.BackendState;
-import org.pgwatchdog.core.model.BackendStatuses;
 import org.pgwatchdog.core.model.MonotonicTime;
 import org.pgwatchdog.core.model.NodeId;
 
 /// The leader's side of primary fencing (docs/failover/safety.md, "Fencing of the primary"). A *permit* is a time-limited permission to
-/// accept writes. This class decides which backend gets one, tracks when each node's permit expires, and determines
+/// accept writes. A [HolderRule] decides which backend gets one. This class tracks when each permit expires, and determines
 /// when another backend may be promoted.
 ///
 /// At most one backend is the *holder*, and only the holder may accept writes. Another backend takes its place only
@@ -34,19 +31,17 @@ public final class PrimaryPermits {
     /// This is longer than any lease among pgwatchdog nodes, so the permit has also expired by then.
     private static final Duration END_MAX = Duration.ofSeconds(5);
 
-    /// How long the cluster must be without a primary before the last primary is resumed. For example, A is held back
-    /// and B has just been promoted, but the host of B has not reported that yet. Resuming A immediately would create a
-    /// second primary.
-    private static final Duration VACANCY_MIN = Duration.ofSeconds(3);
-
-    /// How long a resumed backend may take to become the primary again.
-    private static final Duration RESUME_MAX = Duration.ofSeconds(60);
-
-    private static final int NONE = -1;
+    static final int NONE = -1;
 
     private final ClusterState cluster;
     private final ReportedPrimaries reports;
     private final InheritedPermits inherited;
+    private final RecordedHolder recorded;
+    private final InferredHolder inferred;
+
+    /// For each backend, the last permit of this leader that included it.
+    private final TreeMap<Integer, Issued> issued = new TreeMap<>();
+
     private final TreeMap<NodeId, Grant> grants = new TreeMap<>();
 
     /// The time by which all permits of earlier leaders have expired.
@@ -79,19 +74,23 @@ public final class PrimaryPermits {
     /// The time after [#since] at which the clean shutdown last made progress.
     private long progressMillis;
 
-    /// The deadline for a resumed backend to become the primary again.
-    private MonotonicTime resumesUntil = MonotonicTime.ZERO;
-
     /// The latest expiry of a former holder's permit that is no longer renewed.
     private MonotonicTime withdrawnUntil = MonotonicTime.ZERO;
-
-    /// The time since which no node has reported a primary.
-    private MonotonicTime vacantSince = MonotonicTime.NEVER;
 
     PrimaryPermits(ClusterState cluster) {
         this.cluster = cluster;
         this.reports = new ReportedPrimaries(cluster);
         this.inherited = new InheritedPermits(cluster);
+        this.recorded = new RecordedHolder(cluster, this);
+        this.inferred = new InferredHolder(cluster, this);
+    }
+
+    public RecordedHolder recorded() {
+        return recorded;
+    }
+
+    private HolderRule rule() {
+        return recorded.applies() ? recorded : inferred;
     }
 
     InheritedPermits inherited() {
@@ -101,9 +100,12 @@ public final class PrimaryPermits {
     /// What the leader knows about the permit of one node.
     ///
     /// @param answered the last beacon that the node has answered
+    /// @param sent when that beacon was sent
     /// @param at when the answer arrived
     /// @param until the latest time at which the node's last permit expires
-    private record Grant(int answered, MonotonicTime at, MonotonicTime until) {}
+    private record Grant(int answered, MonotonicTime sent, MonotonicTime at, MonotonicTime until) {}
+
+    private record Issued(MonotonicTime at, MonotonicTime until) {}
 
     // Leadership.
 
@@ -129,8 +131,9 @@ public final class PrimaryPermits {
         grants.clear();
         holder = NONE;
         certain = false;
-        resumesUntil = MonotonicTime.ZERO;
-        vacantSince = MonotonicTime.NEVER;
+        issued.clear();
+        recorded.forget();
+        inferred.elected();
         earlierEnd = inherited.elected();
         if (replaced != NONE) {
             noteReplaced();
@@ -138,7 +141,7 @@ public final class PrimaryPermits {
     }
 
     /// Records a node's answer to a beacon.
-    void answered(RemoteNode from, int id) {
+    void answered(RemoteNode from, int id, MonotonicTime sent) {
         if (cluster.now().isBefore(earlierEnd)) {
             earlierEnd = earlierEnd.earlierOf(inherited.answered(from));
         }
@@ -148,7 +151,11 @@ public final class PrimaryPermits {
         Grant known = grants.get(from.id());
         grants.put(
                 from.id(),
-                new Grant(id, cluster.now(), known == null ? MonotonicTime.ZERO : known.until()));
+                new Grant(
+                        id,
+                        sent,
+                        cluster.now(),
+                        known == null ? MonotonicTime.ZERO : known.until()));
         if (known == null) {
             // Its first permit comes with the next beacon.
             cluster.lease().askSoon();
@@ -162,60 +169,48 @@ public final class PrimaryPermits {
     public void tick(boolean asked, boolean known) {
         // Without a lease, another leader may be making these decisions.
         boolean decides = cluster.leadsLocally() && (!isLimited() || cluster.lease().permits());
-        if (!decides || reports.current().isEmpty() || cluster.witness().holdsBack()) {
+        if (!decides || cluster.witness().holdsBack()) {
+            return;
+        }
+        if (reports.current().isEmpty()) {
+            // This is so in maintenance mode, in which an operator may choose another primary.
+            recorded.forget();
             return;
         }
         certain = known;
         int before = holder;
-        chooseHolder(asked);
+        recorded.askIfNecessary();
+        // A server without a permit is suspended, and cannot shut down cleanly.
+        orderly &= !(recorded.excludes(replaced) && reports.runsAsPrimary(replaced));
+        rule().chooseHolder(asked);
         if (holder != before) {
             cluster.lease().askSoon();
         }
     }
 
-    private void chooseHolder(boolean asked) {
-        boolean resuming = replaced == NONE && cluster.now().isBefore(resumesUntil);
-        if (isWithdrawing()
-                || (holder != NONE && (resuming || (holder != replaced && mayWrite(holder))))) {
-            return;
-        }
-        int primary = primary();
-        boolean named = certain && replaced == NONE && reports.runsAsPrimary(primary);
-        PrimaryRole latest = reports.latestRunningBesides(replaced);
-        if (named && !reports.isOutdated(primary)) {
-            if (holder == primary || (holder == NONE ? !mayHaveRival(primary) : isOver(holder))) {
-                holder = primary;
-            }
-        } else if (asked
-                && latest != null
-                && mayTakeOver(latest)
-                && isNobodyPermittedBut(latest.backend())) {
-            holder = latest.backend();
-        } else if (holder != NONE && isOver(holder)) {
-            holder = NONE;
-        }
-        if (asked && latest != null && isInTheWayOf(latest)) {
-            holder = NONE;
-            withdrawnUntil = cluster.lease().ends();
-        }
+    int holder() {
+        return holder;
     }
 
-    /// Whether the holder prevents this running primary from writing, although the holder neither runs as a primary nor
-    /// is the cluster's primary.
-    ///
-    /// For example, an operator has turned the holder A into an ordinary standby and promoted B, without a failover.
-    /// The host of A does not report A as held back, so the leader has to withdraw the permit for A before it can
-    /// permit B.
-    private boolean isInTheWayOf(PrimaryRole role) {
-        return isLimited()
-                && replaced == NONE
-                && holder != NONE
-                && holder != primary()
-                && !reports.runsAsPrimary(holder)
-                && mayTakeOver(role);
+    void setHolder(int backend) {
+        holder = backend;
     }
 
-    private boolean isWithdrawing() {
+    int replaced() {
+        return replaced;
+    }
+
+    boolean isCertain() {
+        return certain;
+    }
+
+    /// Stops renewing the holder's permit. No other backend gets one until it has expired.
+    void withdraw() {
+        holder = NONE;
+        withdrawnUntil = cluster.lease().ends();
+    }
+
+    boolean isWithdrawing() {
         return !withdrawnUntil.equals(MonotonicTime.ZERO)
                 && !cluster.rules().isPermitOver(cluster.now(), withdrawnUntil);
     }
@@ -225,34 +220,9 @@ public final class PrimaryPermits {
     /// For example, the backend status names A as the primary, but the last report from the host of B shows B as a
     /// primary too. A new leader does not choose A on the basis of that status until the earlier leader's permits have
     /// expired.
-    private boolean mayHaveRival(int backend) {
+    boolean mayHaveRival(int backend) {
         return !cluster.rules().isPermitOver(cluster.now(), earlierEnd)
                 && reports.showAnotherPrimary(backend);
-    }
-
-    /// Whether this backend is the holder and remains the holder. It does not remain the holder if the cluster's
-    /// primary is another backend that was promoted later. For example, the holder A on timeline 1 loses its permit
-    /// when the cluster's primary is B on timeline 2.
-    private boolean staysHolder(int backend) {
-        PrimaryRole latest = reports.latest();
-        boolean superseded =
-                certain
-                        && latest != null
-                        && latest.backend() == primary()
-                        && reports.isOutdated(backend);
-        return backend == holder && !superseded;
-    }
-
-    /// Whether a running primary may become the holder although the cluster does not regard it as the primary yet. A
-    /// detached backend may do so only if the cluster knows no primary or the backend status may be wrong.
-    ///
-    /// For example, B has replaced A, and the detached A reappears as a running primary. A does not become the holder,
-    /// because it lacks the commits of B.
-    private boolean mayTakeOver(PrimaryRole role) {
-        boolean open = replaced == NONE && (!certain || primary() == NONE);
-        return !reports.isOutdated(role.backend())
-                && !reports.isBehindAbsent(role)
-                && (isAttached(role.backend()) || open);
     }
 
     // Granting.
@@ -277,12 +247,12 @@ public final class PrimaryPermits {
         if (isLimited()
                 && known != null
                 && hasAnsweredRecently(node)
-                && isDecided()
+                && isDecidedFor(said.guarded())
                 && cluster.lease().permits()) {
             MonotonicTime ends = cluster.lease().ends();
             rest = known.at().isBefore(ends) ? ends.since(known.at()) : Duration.ZERO;
-            grants.put(node.id(), new Grant(known.answered(), known.at(), ends));
-            inherited.granted(ends);
+            grants.put(node.id(), new Grant(known.answered(), known.sent(), known.at(), ends));
+            noteIssued(allowed);
             if (!allowed.isEmpty()) {
                 node.permitExpiry().supportUntil(ends);
             }
@@ -298,97 +268,37 @@ public final class PrimaryPermits {
                         resuming));
     }
 
-    /// Whether this leader knows which backend may accept writes. Until it does, each host keeps the permit of the
-    /// previous leader, or the initial permit that it has after its first start.
-    boolean isDecided() {
-        return !isLimited() || holder != NONE || replaced != NONE || (certain && primary() != NONE);
+    /// Records a permit for these backends, which lasts as long as the lease.
+    void noteIssued(List<Integer> backends) {
+        MonotonicTime ends = cluster.lease().ends();
+        inherited.granted(ends);
+        backends.forEach(id -> issued.put(id, new Issued(cluster.now(), ends)));
     }
 
-    /// Returns the backends of a node that may run as the primary. Normally this is only the holder. While there is no
-    /// holder, it is the backend that the cluster regards as the primary.
-    ///
-    /// During a failover it is every other attached backend that does not run as a primary yet, because the successor
-    /// needs its permit before it is promoted. For example, while A is being replaced, both B and C are permitted, but
-    /// only after A can no longer accept writes.
+    /// See [HolderRule#isDecidedFor].
+    boolean isDecidedFor(List<Integer> guarded) {
+        return rule().isDecidedFor(guarded);
+    }
+
+    /// Returns the backends of a node that may run as the primary.
     List<Integer> allowedOf(List<Integer> guarded) {
-        return guarded.stream().filter(this::isAllowed).toList();
+        return guarded.stream().filter(rule()::isAllowed).toList();
     }
 
-    private boolean isAllowed(int backend) {
-        if (!isLimited()) {
-            return backend != replaced || isStopping();
-        }
-        if (backend == replaced) {
-            return isStopping();
-        }
-        if (holder != NONE && holder != replaced) {
-            return staysHolder(backend);
-        }
-        if (replaced != NONE) {
-            return isReplaceable() && isAttached(backend) && !reports.runsAsPrimary(backend);
-        }
-        return certain && backend == primary() && !reports.runsAsPrimary(backend);
-    }
-
-    /// Returns the backends that a node must stop: the primary that is being replaced, and outdated or detached
-    /// backends that run as a primary in addition to the holder.
-    ///
-    /// For example, A is the holder, and an operator has just promoted the attached standby B by hand. B gets no
-    /// permit, but it is not stopped either. It is left to the health check.
+    /// Returns the backends that a node must stop.
     List<Integer> endingOf(Optional<GuardedDatabases> said) {
-        if (said.isEmpty()) {
-            return List.of();
-        }
-        if (replaced != NONE) {
-            return said.get().guarded().stream().filter(id -> id == replaced).toList();
-        }
-        boolean sure = holder != NONE && reports.runsAsPrimary(holder);
-        return said.get().primaries().stream()
-                .map(PrimaryRole::backend)
-                .filter(id ->
-                        !staysHolder(id) && (reports.isOutdated(id) || (sure && !isAttached(id))))
-                .toList();
+        return said.map(node ->
+                        node.guarded().stream()
+                                .filter(id ->
+                                        id == replaced
+                                                || (node.hasPrimary(id) && rule().mustStop(id)))
+                                .toList())
+                .orElse(List.of());
     }
 
-    /// Returns the backend of a node that is to be resumed, that is, made the primary again. This is the last primary,
-    /// if no backend has taken its place. The cluster must regard that backend as the primary or know of no primary.
-    ///
-    /// Every node must be present to report which backends it holds back. For example, after a power failure the hosts
-    /// of A and C are back, but the host of B is not. A is not resumed, because B may have replaced it and may have
-    /// later commits.
-    ///
-    /// With a cluster record, only managed replication promotes a backend. Otherwise this method could resume A while
-    /// managed replication is promoting B. A would then get the permit, although the record names B.
+    /// See [InferredHolder#resumingOf].
     List<Integer> resumingOf(Optional<GuardedDatabases> said) {
-        if (said.isEmpty()
-                || said.get().held().isEmpty()
-                || cluster.config().failover().promotesByRecord()) {
-            return List.of();
-        }
-        boolean vacant =
-                replaced == NONE
-                        && cluster.lease().permits()
-                        && reports.current().stream()
-                                .flatMap(each -> each.primaries().stream())
-                                .allMatch(role -> reports.isOutdated(role.backend()))
-                        && reports.areAllPresent();
-        vacantSince = vacant ? vacantSince.earlierOf(cluster.now()) : MonotonicTime.NEVER;
-        PrimaryRole last = reports.latest();
-        if (last == null
-                || !vacant
-                || cluster.now().since(vacantSince).compareTo(VACANCY_MIN) < 0
-                || !said.get().held().contains(last)) {
-            return List.of();
-        }
-        int backend = last.backend();
-        if (!isAttached(backend)
-                || (primary() != backend && primary() != NONE)
-                || !isNobodyPermittedBut(backend)) {
-            return List.of();
-        }
-        holder = backend;
-        resumesUntil = cluster.now().plus(RESUME_MAX);
-        return List.of(backend);
+        return inferred.resumingOf(said);
     }
 
     boolean isOrderly() {
@@ -397,21 +307,8 @@ public final class PrimaryPermits {
 
     // What is known of the databases.
 
-    private int primary() {
+    int primary() {
         return Math.max(cluster.primary(), NONE);
-    }
-
-    private boolean isAttached(int backend) {
-        return cluster.backends()
-                .map(BackendStatuses::states)
-                .filter(states -> backend < states.size())
-                .filter(states -> states.get(backend) != BackendState.DOWN)
-                .isPresent();
-    }
-
-    /// Whether the database accepts writes, or may do so.
-    private boolean mayWrite(int backend) {
-        return reports.runsAsPrimary(backend) || (reports.isUnguarded(backend) && !isOver(backend));
     }
 
     // Replacing the primary.
@@ -515,7 +412,7 @@ public final class PrimaryPermits {
                 isLimited() && reports.current().stream().anyMatch(each -> each.holds(replaced));
     }
 
-    private boolean isReplaceable() {
+    boolean isReplaceable() {
         return isOver(replaced)
                 && (!isLimited() || reports.current().isEmpty() || isNobodyPermittedBut(holder));
     }
@@ -534,7 +431,7 @@ public final class PrimaryPermits {
     ///
     /// For example, if the host of A is present, its report that it holds A back is normally the proof. If the host is
     /// absent, A may still be accepting writes, and only the expiry of its permit is proof.
-    private boolean isOver(int backend) {
+    boolean isOver(int backend) {
         for (GuardedDatabases each : reports.current()) {
             if (each.guarded().contains(backend)) {
                 return backend == replaced
@@ -559,7 +456,7 @@ public final class PrimaryPermits {
     ///
     /// For example, a new leader wants to permit B while the host of C is absent. The previous leader may have
     /// permitted C, so B has to wait until such a permit would have expired.
-    private boolean isNobodyPermittedBut(int backend) {
+    boolean isNobodyPermittedBut(int backend) {
         boolean awaited =
                 cluster.remotes().stream()
                         .anyMatch(node ->
@@ -569,6 +466,30 @@ public final class PrimaryPermits {
         boolean another = holder != NONE && holder != backend && !isOver(holder);
         boolean stopping = replaced != backend && isStopping() && !isOver(replaced);
         return !awaited && !another && !stopping && !isWithdrawing();
+    }
+
+    /// Whether every permit that this leader has granted for another backend has ended.
+    boolean areOwnPermitsOverBut(int backend) {
+        return issued.entrySet().stream()
+                .allMatch(last ->
+                        last.getKey() == backend || hasEnded(last.getKey(), last.getValue()));
+    }
+
+    private boolean hasEnded(int backend, Issued last) {
+        return cluster.rules().isPermitOver(cluster.now(), last.until())
+                || (backend == replaced && isOver(backend))
+                || (!reports.runsAsPrimary(backend) && hasLaterPermit(backend, last.at()));
+    }
+
+    /// Whether the node of this backend has received a permit that was granted after that time.
+    private boolean hasLaterPermit(int backend, MonotonicTime time) {
+        for (RemoteNode node : cluster.remotes()) {
+            Grant grant = grants.get(node.id());
+            if (isGuardOf(node, backend)) {
+                return grant != null && reports.isPresent(node) && time.isBefore(grant.sent());
+            }
+        }
+        return guards(cluster.guard().report(), backend) && !cluster.guard().allows(backend);
     }
 
     /// The latest time until which the host of a backend may let it accept writes. Later permits do not extend this
@@ -608,7 +529,7 @@ public final class PrimaryPermits {
     }
 
     /// Whether the old primary of a switchover still has time to shut down cleanly.
-    private boolean isStopping() {
+    boolean isStopping() {
         return orderly
                 && cluster.now().since(since).compareTo(ORDERLY_MAX.plusMillis(progressMillis)) < 0;
     }

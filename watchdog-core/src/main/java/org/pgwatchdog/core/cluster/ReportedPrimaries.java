@@ -44,6 +44,13 @@ final class ReportedPrimaries {
         return current().stream().anyMatch(each -> each.hasPrimary(backend));
     }
 
+    /// The backends for which that is so.
+    List<Integer> running() {
+        List<Integer> backends = new ArrayList<>();
+        current().forEach(each -> each.primaries().forEach(role -> backends.add(role.backend())));
+        return backends;
+    }
+
     /// Whether no node that is present guards this backend.
     boolean isUnguarded(int backend) {
         return current().stream().noneMatch(each -> each.guarded().contains(backend));

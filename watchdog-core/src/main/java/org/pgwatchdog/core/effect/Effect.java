@@ -153,6 +153,16 @@ public sealed interface Effect {
     /// [org.pgwatchdog.core.event.Event.DatabasesGuarded] shows it.
     record ResumePrimary(int backend) implements Effect {}
 
+    /// Read the cluster record, and answer with [org.pgwatchdog.core.event.Event.PrimaryRecorded]. The core repeats an open question.
+    ///
+    /// @param first whether this leader has had no answer in this term
+    /// @param running the backends that run as primaries, suspended ones included
+    record ReadRecord(long term, boolean first, List<Integer> running) implements Effect {
+        public ReadRecord {
+            running = List.copyOf(running);
+        }
+    }
+
     /// A fact for the log and the event history.
     record Notice(NoticeCode code, NoticeLevel level, String text) implements Effect {}
 

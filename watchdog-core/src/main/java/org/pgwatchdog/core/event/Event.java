@@ -97,6 +97,21 @@ public sealed interface Event {
     /// then act alone, even if the witness store marks the other node as ahead.
     record CommitsAreLocal(long term) implements Event {}
 
+    /// The primary that this version of the cluster record names.
+    ///
+    /// @param term that of the [org.pgwatchdog.core.effect.Effect.ReadRecord] which this answers; zero if a failover has written the record
+    /// @param primary -1 if the cluster has no usable record, or [#CHANGING]
+    /// @param rejected the other running primaries that must be terminated
+    record PrimaryRecorded(long term, long version, int primary, List<Integer> rejected)
+            implements Event {
+        /// A failover is storing another primary, so no server gets a permit.
+        public static final int CHANGING = -2;
+
+        public PrimaryRecorded {
+            rejected = List.copyOf(rejected);
+        }
+    }
+
     /// An [org.pgwatchdog.core.effect.Effect.Escalate] with this ticket ended.
     record EscalationEnded(long ticket, boolean succeeded, String detail) implements Event {}
 

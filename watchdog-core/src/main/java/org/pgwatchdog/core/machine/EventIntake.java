@@ -69,6 +69,7 @@ final class EventIntake {
                     cluster.local().addressMayOverlap(overlaps);
             case Event.VipReadinessReported(var ready) -> vipReadiness(ready);
             case Event.PrimaryHostPreferred preference -> cluster.local().prefer(preference);
+            case Event.PrimaryRecorded news -> cluster.permits().recorded().learned(news);
             case Event.CommitsAreLocal(long term) -> cluster.witness().commitsAreLocal(term);
             case Event.EscalationEnded end -> escalationEnded(end);
             case Event.DeescalationEnded(var ticket, var succeeded, var detail) ->

@@ -209,13 +209,57 @@ final class PrimaryGuardTest {
         assertThat(resumedAfterAPowerFailure(true)).isEmpty();
     }
 
-    private static List<Integer> resumedAfterAPowerFailure(boolean promotesByRecord) {
+    @Test
+    void aLeaderPermitsOnlyTheRecordedPrimaryWhateverTheTimelinesAre() {
+        SoloNode leader = leaderWithoutPrimary(false, true);
+        assertThat(permitsDuring(leader, 12, running(1, 4), running(2, 5)))
+                .as("SAFETY: before the record is read")
+                .isNotEmpty()
+                .allMatch(permit -> permit.rest().isZero());
+        leader.happen(new Event.PrimaryRecorded(leader.snapshot().term(), 7, 1, List.of(2)));
+        List<PrimaryPermit> permits =
+                permitsDuring(leader, 4, running(1, 4), running(2, 5)).toList();
+        assertThat(permits).flatMap(PrimaryPermit::allowed).containsOnly(1);
+        assertThat(permits).flatMap(PrimaryPermit::ending).containsOnly(2);
+    }
+
+    @Test
+    void aRecordedSuccessorWaitsForThePermitOfARunningPrimary() {
+        SoloNode leader = leaderWithoutPrimary(false, true);
+        GuardedDatabases standby = new GuardedDatabases(List.of(2), List.of(), List.of());
+        assertThat(allowedDuring(leader, 12, running(1, 4), standby)).isEmpty();
+        leader.happen(new Event.PrimaryRecorded(0, 6, 1, List.of()));
+        assertThat(allowedDuring(leader, 2, running(1, 4), standby))
+                .as("SAFETY: that write may precede the election")
+                .isEmpty();
+        leader.happen(new Event.PrimaryRecorded(leader.snapshot().term(), 7, 1, List.of()));
+        assertThat(allowedDuring(leader, 2, running(1, 4), standby)).containsOnly(1);
+        leader.happen(new Event.PrimaryRecorded(0, 8, 2, List.of()));
+        leader.happen(new Event.PrimaryRecorded(leader.snapshot().term(), 7, 1, List.of()));
+        assertThat(allowedDuring(leader, 2, running(1, 4), standby)).as("SAFETY").isEmpty();
+        assertThat(allowedDuring(leader, 6, running(1, 4), standby)).containsOnly(2);
+    }
+
+    @Test
+    void aLeaderThatCannotReadTheRecordPermitsTheRunningPrimaryInTheEnd() {
+        SoloNode leader = leaderWithoutPrimary(false, true);
+        GuardedDatabases standby = new GuardedDatabases(List.of(2), List.of(), List.of());
+        assertThat(allowedDuring(leader, 18, running(1, 4), standby)).isEmpty();
+        assertThat(allowedDuring(leader, 6, running(1, 4), standby)).containsOnly(1);
+    }
+
+    private static GuardedDatabases running(int backend, int timeline) {
+        return new GuardedDatabases(
+                List.of(backend), List.of(new PrimaryRole(backend, timeline)), List.of());
+    }
+
+    private static SoloNode leaderWithoutPrimary(boolean hasBridge, boolean promotesByRecord) {
         var failover =
                 new WatchdogConfig.Failover(
                         true,
                         true,
                         false,
-                        true,
+                        hasBridge,
                         false,
                         WatchdogConfig.Failover.VOTE_LIFETIME_MIN,
                         promotesByRecord);
@@ -232,6 +276,11 @@ final class PrimaryGuardTest {
                         new BackendStatuses(
                                 List.of(BackendState.UP, BackendState.UP, BackendState.UP), -1),
                         List.of()));
+        return leader;
+    }
+
+    private static List<Integer> resumedAfterAPowerFailure(boolean promotesByRecord) {
+        SoloNode leader = leaderWithoutPrimary(true, promotesByRecord);
         GuardedDatabases held = new GuardedDatabases(List.of(1), List.of(), PRIMARY);
         GuardedDatabases standby = new GuardedDatabases(List.of(2), List.of(), List.of());
         return permitsDuring(leader, 20, held, standby)

@@ -1,0 +1,110 @@
+package org.pgwatchdog.replication;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import org.pgwatchdog.replication.epoch.FullRecord;
+import org.pgwatchdog.replication.epoch.RecordAuthority;
+import org.pgwatchdog.replication.rules.ClusterRecord;
+import org.pgwatchdog.replication.rules.ClusterView;
+import org.pgwatchdog.replication.rules.Report;
+import org.pgwatchdog.replication.rules.Rollback;
+
+/// Makes the cluster record the authority on which server is the primary (docs/development/invariants.md). A server that has become a
+/// primary outside a failover either enters the record, or is terminated and compared with the others as a standby.
+record RecordedPrimary(Databases databases, Cluster cluster) implements RecordAuthority {
+    /// How long a suspended primary waits for a record that cannot be read.
+    private static final Duration RECORD_MAX = Duration.ofSeconds(10);
+
+    @Override
+    public Optional<Decision> decide(boolean elected, List<Integer> running) {
+        FullRecord record = databases.records().readFromMajority().orElse(null);
+        if (record == null) {
+            return Optional.empty();
+        }
+        if (!record.base().isInUse()) {
+            return Optional.of(withoutRecord());
+        }
+        if (elected) {
+            record = claim(record).orElse(record);
+        }
+        return Optional.of(judge(record, running));
+    }
+
+    private Decision withoutRecord() {
+        return new Decision(databases.records().known().base().version(), -1, List.of());
+    }
+
+    /// Stores a new version, so that a former leader can no longer store a choice that rests on what it has seen before.
+    ///
+    /// @return empty if the record could not be written
+    private Optional<FullRecord> claim(FullRecord record) {
+        return Optional.of(databases.records().change(record.base(), FullRecord::renewed))
+                .filter(stored -> !stored.base().isUnknown());
+    }
+
+    private Decision judge(FullRecord record, List<Integer> running) {
+        ClusterRecord base = record.base();
+        List<Integer> others = running.stream().filter(id -> id != base.primary()).toList();
+        ClusterView view = others.isEmpty() ? ClusterView.OUT_OF_TOUCH : cluster.view();
+        if (!view.inTouch() || cluster.isInMaintenance()) {
+            return naming(record, List.of());
+        }
+        for (int id : others) {
+            // A failover that waits for an operator has disconnected the standbys, so a promotion
+            // by hand is that operator's choice.
+            boolean fillsVacancy = databases.isCutOff(id) && !running.contains(base.primary());
+            if ((fillsVacancy || id == view.primary()) && !base.replaced().contains(id)) {
+                Report server = databases.look(id);
+                if (record.mayAdopt(server, databases.names())) {
+                    return adopt(record, server, fillsVacancy);
+                }
+            }
+        }
+        return naming(record, others);
+    }
+
+    /// The backend status names an unrecorded primary after maintenance mode, and after a forced promotion that could not be recorded.
+    private Decision adopt(FullRecord record, Report server, boolean fillsVacancy) {
+        if (!fillsVacancy && !record.base().bound().isReachedBy(server)) {
+            return claim(record)
+                    .map(stored -> naming(stored, List.of(server.backend())))
+                    .orElseGet(this::withoutRecord);
+        }
+        FullRecord next = record.adopting(server);
+        FullRecord stored = databases.records().replace(record, next);
+        if (stored.equals(next)) {
+            cluster.tell(
+                    true,
+                    "backend "
+                            + server.backend()
+                            + " was promoted outside a failover, and is now the primary in the cluster record");
+        }
+        return stored.base().isUnknown() ? withoutRecord() : naming(stored, List.of());
+    }
+
+    private static Decision naming(FullRecord record, List<Integer> rejected) {
+        return new Decision(record.base().version(), record.base().primary(), rejected);
+    }
+
+    /// Whether the backend status names another primary than the record, so that the leader must correct it. Returns at once.
+    boolean contradicts(ClusterView view) {
+        ClusterRecord record = databases.records().known().base();
+        return record.isInUse()
+                && view.primary() >= 0
+                && view.primary() != record.primary()
+                && !cluster.isInMaintenance();
+    }
+
+    @Override
+    public boolean mayResume(int backend) {
+        return databases.records().read().permitsResuming(backend);
+    }
+
+    @Override
+    public boolean wasReplaced(int backend) {
+        ClusterRecord record = databases.records().readOrLocal(RECORD_MAX);
+        return !record.permitsResuming(backend)
+                && !Rollback.mayBeLaterPrimary(record, databases.look(backend), databases.names());
+    }
+}

@@ -1,0 +1,138 @@
+package org.pgwatchdog.core.cluster;
+
+import static org.pgwatchdog.core.cluster.PrimaryPermits.NONE;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.TreeSet;
+import org.pgwatchdog.core.effect.Effect;
+import org.pgwatchdog.core.event.Event;
+import org.pgwatchdog.core.model.MonotonicTime;
+
+/// Permits only the primary of the cluster record (docs/development/invariants.md). The core does not store that record, so it asks its
+/// driver after each election, and whenever another server runs as a primary.
+public final class RecordedHolder implements HolderRule {
+    /// The pause before an open question is repeated.
+    private static final Duration RETRY = Duration.ofMillis(250);
+
+    /// How often the leader asks while the cluster has no usable record.
+    private static final Duration POLL = Duration.ofSeconds(2);
+
+    /// How long a new leader grants no permit while the record cannot be read. No failover could provide another primary in that state.
+    private static final Duration PATIENCE = Duration.ofSeconds(10);
+
+    private final ClusterState cluster;
+    private final PrimaryPermits permits;
+    private final ReportedPrimaries reports;
+
+    /// The running primaries that the record has not accepted.
+    private final TreeSet<Integer> rejected = new TreeSet<>();
+
+    /// Whether the driver has answered since the election.
+    private boolean read;
+
+    private long version = -1;
+    private int primary = NONE;
+    private MonotonicTime awaitedUntil = MonotonicTime.NEVER;
+    private MonotonicTime askFrom = MonotonicTime.ZERO;
+
+    RecordedHolder(ClusterState cluster, PrimaryPermits permits) {
+        this.cluster = cluster;
+        this.permits = permits;
+        this.reports = new ReportedPrimaries(cluster);
+    }
+
+    /// Forgets the record, because another leader or an operator may have changed it.
+    void forget() {
+        rejected.clear();
+        read = false;
+        version = -1;
+        primary = NONE;
+        awaitedUntil = MonotonicTime.NEVER;
+        askFrom = MonotonicTime.ZERO;
+    }
+
+    private boolean isExpected() {
+        return cluster.config().failover().promotesByRecord() && permits.isLimited();
+    }
+
+    /// Whether the record decides, or is still awaited.
+    boolean applies() {
+        return isExpected() && (read ? primary != NONE : cluster.now().isBefore(awaitedUntil));
+    }
+
+    /// Asks the driver if a question is open. Called in each step.
+    void askIfNecessary() {
+        if (!isExpected()) {
+            forget();
+            return;
+        }
+        List<Integer> running = reports.running();
+        rejected.retainAll(running);
+        boolean isOpen =
+                !read
+                        || primary == NONE
+                        || running.stream().anyMatch(id -> id != primary && !rejected.contains(id));
+        if (isOpen && cluster.now().hasReached(askFrom)) {
+            awaitedUntil = awaitedUntil.earlierOf(cluster.now().plus(PATIENCE));
+            askFrom = cluster.now().plus(applies() ? RETRY : POLL);
+            cluster.out().add(new Effect.ReadRecord(cluster.lease().electedTerm(), !read, running));
+        }
+    }
+
+    /// Handles what the driver has read or written.
+    public void learned(Event.PrimaryRecorded news) {
+        boolean isAnswer = news.term() == cluster.lease().electedTerm() && !awaitedUntil.isNever();
+        read |= isAnswer;
+        if (news.version() >= version) {
+            version = news.version();
+            primary = news.primary();
+            rejected.addAll(isAnswer ? news.rejected() : List.of());
+            rejected.remove(primary);
+        }
+        if (!rejected.isEmpty()) {
+            cluster.lease().askSoon();
+        }
+    }
+
+    /// The record can name a successor while its predecessor still has a permit. That permit must end first.
+    @Override
+    public void chooseHolder(boolean asked) {
+        if (!read || permits.holder() == primary) {
+            return;
+        }
+        permits.setHolder(NONE);
+        // The status names a primary only after an earlier leader has permitted it, so no other
+        // permit of that leader can be left.
+        boolean continues = permits.isCertain() && permits.primary() == primary;
+        if (asked
+                && primary != Event.PrimaryRecorded.CHANGING
+                && permits.areOwnPermitsOverBut(primary)
+                && !permits.mayHaveRival(primary)
+                && (continues || permits.isNobodyPermittedBut(primary))) {
+            permits.setHolder(primary);
+        }
+    }
+
+    @Override
+    public boolean isDecidedFor(List<Integer> guarded) {
+        return read && (permits.holder() == primary || !guarded.contains(primary));
+    }
+
+    @Override
+    public boolean isAllowed(int backend) {
+        return backend == primary
+                && backend == permits.holder()
+                && (backend != permits.replaced() || permits.isStopping());
+    }
+
+    @Override
+    public boolean mustStop(int backend) {
+        return rejected.contains(backend);
+    }
+
+    /// Whether the record names another primary than this one.
+    boolean excludes(int backend) {
+        return read && applies() && backend != primary;
+    }
+}
