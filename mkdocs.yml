@@ -91,6 +91,7 @@ nav:
       - development/bridge.md
       - development/deviations.md
       - development/diagnostics.md
+      - development/invariants.md
       - development/leases-and-permits.md
       - development/operations.md
       - development/pgpool-releases.md
