@@ -138,7 +138,7 @@ record_commands() {
     # shellcheck disable=SC2086
     timeout -s KILL 180 "$package/runtime/bin/java" $daemon_flags -XX:-AOTRecordTraining -XX:AOTMode=record \
         -XX:AOTConfiguration="$work/commands.aotconf" --enable-native-access=ALL-UNNAMED -cp "$package/lib/pgwatchdog-program.jar" \
-        org.pgwatchdog.daemon.cli.CommandTraining -f "$work/n1/pgwatchdog.conf" --node-id 1 </dev/null >"$work/commands.log" 2>&1
+        org.pgwatchdog.tools.cli.CommandTraining -f "$work/n1/pgwatchdog.conf" --node-id 1 </dev/null >"$work/commands.log" 2>&1
 }
 
 write_commands_cache() {

@@ -14,13 +14,13 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
-import org.pgwatchdog.daemon.client.Status;
 import org.pgwatchdog.itest.net.Await;
 import org.pgwatchdog.itest.net.Command;
 import org.pgwatchdog.itest.net.LocalHttp;
 import org.pgwatchdog.itest.net.Netns;
 import org.pgwatchdog.itest.net.Safety;
 import org.pgwatchdog.itest.systemd.SystemdHost;
+import org.pgwatchdog.tools.client.Status;
 
 /// The README's cluster with an application, to which the rows of the [ChangeCatalog] are applied one after the other.
 final class CatalogCluster implements AutoCloseable {

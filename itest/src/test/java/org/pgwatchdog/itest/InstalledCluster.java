@@ -15,7 +15,6 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import org.pgwatchdog.daemon.client.Status;
 import org.pgwatchdog.itest.cluster.BuiltPackages;
 import org.pgwatchdog.itest.net.Await;
 import org.pgwatchdog.itest.net.Command;
@@ -28,6 +27,7 @@ import org.pgwatchdog.itest.systemd.DebianRelease;
 import org.pgwatchdog.itest.systemd.ManualPage;
 import org.pgwatchdog.itest.systemd.SystemdHost;
 import org.pgwatchdog.itest.systemd.VolatileDisk;
+import org.pgwatchdog.tools.client.Status;
 
 /// Debian hosts `pg1`, `pg2` and so on, with systemd, on which a test installs the package and types the commands of the manual.
 /// Hosts are numbered from zero, as nodes and backends are.

@@ -7,12 +7,12 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
-import org.pgwatchdog.daemon.client.Status;
 import org.pgwatchdog.itest.CatalogCluster.Hosts;
 import org.pgwatchdog.itest.Change.Step;
 import org.pgwatchdog.itest.net.Await;
 import org.pgwatchdog.itest.net.Command;
 import org.pgwatchdog.itest.net.Safety;
+import org.pgwatchdog.tools.client.Status;
 
 /// Assertions on what follows the failure of the primary.
 final class Outcomes {

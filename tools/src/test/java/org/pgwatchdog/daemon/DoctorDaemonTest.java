@@ -16,8 +16,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.pgwatchdog.daemon.control.ControlAnswer;
 import org.pgwatchdog.daemon.control.ControlClient;
 import org.pgwatchdog.daemon.control.ControlRequest;
-import org.pgwatchdog.daemon.doctor.DaemonChecks;
 import org.pgwatchdog.session.testing.FreePorts;
+import org.pgwatchdog.tools.doctor.DaemonChecks;
 
 /// A running service finds the tools, and makes the checks of `doctor` with them.
 @Tag("slow")

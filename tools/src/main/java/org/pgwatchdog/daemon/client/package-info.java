@@ -1,5 +1,0 @@
-/// What the commands, `doctor` and `demo` learn from a running daemon: whether it is there, and its status.
-@NullMarked
-package org.pgwatchdog.daemon.client;
-
-import org.jspecify.annotations.NullMarked;

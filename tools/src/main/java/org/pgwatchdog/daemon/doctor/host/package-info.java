@@ -1,6 +1,0 @@
-/// The checks of `pgwatchdog doctor` for this host and the servers it needs: files, programs, rights, ports, peers, the
-/// local pgpool and its backends. Changes nothing.
-@NullMarked
-package org.pgwatchdog.daemon.doctor.host;
-
-import org.jspecify.annotations.NullMarked;

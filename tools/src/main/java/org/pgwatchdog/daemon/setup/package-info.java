@@ -1,5 +1,0 @@
-/// `pgwatchdog setup`: creates a configuration for the service from the pgpool.conf of this host.
-@NullMarked
-package org.pgwatchdog.daemon.setup;
-
-import org.jspecify.annotations.NullMarked;

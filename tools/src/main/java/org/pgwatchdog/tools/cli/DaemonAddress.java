@@ -1,0 +1,81 @@
+package org.pgwatchdog.tools.cli;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import org.pgwatchdog.bridge.conf.WatchdogSettings;
+import org.pgwatchdog.daemon.control.ControlAnswer;
+import org.pgwatchdog.daemon.control.ControlClient;
+import org.pgwatchdog.daemon.control.ControlRequest;
+import org.pgwatchdog.daemon.control.ControlSocketPath;
+import org.pgwatchdog.daemon.hosts.ClusterHosts;
+import org.pgwatchdog.tools.client.LocalDaemon;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/// The options that select the daemon, and the exit codes that all commands with these options have.
+@Command(
+        exitCodeListHeading = "%nExit codes:%n",
+        exitCodeList = {
+            "0:success",
+            "1:the request was rejected or failed; the message gives the reason",
+            "2:invalid usage or configuration",
+            "3:the daemon is not reachable"
+        })
+final class DaemonAddress {
+    @Mixin private ConfigFiles config = new ConfigFiles();
+
+    @Option(
+            names = "--socket",
+            paramLabel = "PATH",
+            description = "The daemon's control socket; an alternative to -f.")
+    private @Nullable Path socket;
+
+    Path socket() throws BadConfiguration {
+        if (socket != null) {
+            return socket;
+        }
+        if (config.files().isEmpty()) {
+            throw new BadConfiguration(
+                    "pgwatchdog: -f FILE or --socket PATH is missing; see --help");
+        }
+        Optional<Path> found = ControlSocketPath.find(config.files(), config.nodeId());
+        if (found.isPresent()) {
+            return found.get();
+        }
+        return LocalDaemon.of(config.settings()).socket();
+    }
+
+    /// See [ClusterHosts#find].
+    ClusterHosts hosts() throws IOException, BadConfiguration {
+        return ClusterHosts.find(socket(), config.files());
+    }
+
+    /// Whether the configuration is at hand.
+    boolean hasFiles() {
+        return !config.files().isEmpty();
+    }
+
+    /// The settings for a command that acts on them or passes their secrets on, so root leaves first ([ConfigFiles#leaveRoot]).
+    WatchdogSettings settings() throws BadConfiguration, IOException {
+        config.leaveRoot();
+        return config.settings();
+    }
+
+    ControlAnswer ask(ControlRequest request) throws IOException, BadConfiguration {
+        Path where = socket();
+        try (var _ = Terminal.waiting("waiting for the daemon")) {
+            return ControlClient.exchange(where, request);
+        }
+    }
+
+    ControlAnswer ask(ControlRequest request, Duration limit) throws IOException, BadConfiguration {
+        Path where = socket();
+        try (var _ = Terminal.waiting("waiting for the daemon")) {
+            return ControlClient.exchange(where, request, limit);
+        }
+    }
+}

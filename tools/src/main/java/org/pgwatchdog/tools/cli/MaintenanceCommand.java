@@ -1,0 +1,61 @@
+package org.pgwatchdog.tools.cli;
+
+import org.pgwatchdog.replication.Order;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/// `pgwatchdog maintenance`.
+@Command(
+        name = "maintenance",
+        mixinStandardHelpOptions = true,
+        description = {
+            "Turns maintenance mode on or off in the whole cluster.",
+            "In this mode, pgwatchdog does not promote, start, stop, rewind or fence PostgreSQL, so you can do that"
+                    + " yourself. The virtual IP still moves, and backends are still detached and attached. The mode"
+                    + " requires manage_replication = on, and lasts across restarts (docs/operate/maintenance.md)."
+        },
+        synopsisSubcommandLabel = "COMMAND",
+        subcommands = {MaintenanceCommand.On.class, MaintenanceCommand.Off.class},
+        footerHeading = "%nExamples:%n",
+        footer = {"  pgwatchdog maintenance on", "  pgwatchdog maintenance off"})
+final class MaintenanceCommand extends CommandGroup {
+    /// `pgwatchdog maintenance on`.
+    @Command(
+            name = "on",
+            description =
+                    "Turns maintenance mode on. Until it ends, no failover of PostgreSQL takes place.",
+            footer = "  pgwatchdog maintenance on")
+    static final class On extends DatabaseStep {
+        @Option(
+                names = "--force",
+                description =
+                        "Skip nodes that cannot be reached. Keep them stopped until the mode ends.")
+        private boolean force;
+
+        @Override
+        Order order() {
+            return new Order(Order.Kind.BEGIN_MAINTENANCE, -1, -1, "", force);
+        }
+    }
+
+    /// `pgwatchdog maintenance off`.
+    @Command(
+            name = "off",
+            description =
+                    "Turns maintenance mode off. Exactly one backend must be running as a primary.",
+            footer = "  pgwatchdog maintenance off")
+    static final class Off extends DatabaseStep {
+        @Option(
+                names = "--force",
+                description =
+                        "End the mode even if there is no primary, and skip nodes that cannot be"
+                                + " reached. PostgreSQL must be stopped on their hosts, because it"
+                                + " is not fenced there until they rejoin the cluster.")
+        private boolean force;
+
+        @Override
+        Order order() {
+            return new Order(Order.Kind.END_MAINTENANCE, -1, -1, "", force);
+        }
+    }
+}

@@ -1,0 +1,71 @@
+package org.pgwatchdog.tools.cli;
+
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.util.List;
+import org.pgwatchdog.daemon.control.ControlAnswer;
+import org.pgwatchdog.daemon.control.ControlRequest;
+import org.pgwatchdog.replication.Reply;
+import org.pgwatchdog.replication.RollingRestart;
+import org.pgwatchdog.tools.client.Status;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/// `pgwatchdog database restart`.
+@Command(
+        name = "restart",
+        description = {
+            "Restarts all PostgreSQL servers, one at a time.",
+            "Use it after you have changed a parameter that needs a restart, or installed a minor version, on every host."
+                    + " It checks that the hosts agree, restarts the standbys, and then restarts the primary, with a"
+                    + " switchover if that is possible and loses no unlogged data or logical replication slot. Open sessions end (docs/operate/maintenance.md)."
+        },
+        footer = {"  pgwatchdog database restart --dry-run", "  pgwatchdog database restart"})
+final class RestartCommand extends DaemonCommand {
+    @Option(
+            names = "--dry-run",
+            description = "Only check the hosts, and show what would be applied.")
+    private boolean dryRun;
+
+    @Option(
+            names = "--allow-differences",
+            description = "Restart even if the new values or versions differ between the hosts.")
+    private boolean allowDifferences;
+
+    @Override
+    public Integer call() throws IOException, BadConfiguration {
+        ControlAnswer answer = daemon.ask(new ControlRequest.Status());
+        if (!answer.done()) {
+            return print(answer);
+        }
+        List<Integer> backends =
+                Status.of(answer.data()).backends().stream()
+                        .filter(one -> one.replication() != null)
+                        .map(Status.Backend::id)
+                        .toList();
+        if (backends.isEmpty()) {
+            return print(
+                    ControlAnswer.failed(
+                            "this command needs manage_replication = on, and a cluster with a leader"));
+        }
+        Path socket = daemon.socket();
+        PrintWriter out = commandLine().getOut();
+        var restart =
+                new RollingRestart(
+                        backends,
+                        order -> DatabaseStep.send(socket, order),
+                        line -> out.format("%s%n", Terminal.harmless(hosts.label(line))).flush());
+        try (var _ = new LongStepOutput(this::printProgress, -1).watching(socket)) {
+            Reply reply = restart.run(allowDifferences, dryRun);
+            return print(
+                    reply.succeeded()
+                            ? ControlAnswer.done(reply.text())
+                            : ControlAnswer.failed(reply.failure().toString()));
+        } catch (UncheckedIOException e) {
+            throw new IOException(
+                    "the restart was interrupted, and can be repeated: " + e.getMessage(), e);
+        }
+    }
+}

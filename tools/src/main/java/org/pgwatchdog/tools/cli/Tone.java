@@ -1,0 +1,21 @@
+package org.pgwatchdog.tools.cli;
+
+/// The colour of a text on a terminal.
+enum Tone {
+    PLAIN(""),
+    GOOD("\033[32m"),
+    DOUBTFUL("\033[33m"),
+    BAD("\033[31m");
+
+    private static final String END = "\033[0m";
+
+    private final String begin;
+
+    Tone(String begin) {
+        this.begin = begin;
+    }
+
+    String paint(String text, boolean colours) {
+        return colours && this != PLAIN ? begin + text + END : text;
+    }
+}

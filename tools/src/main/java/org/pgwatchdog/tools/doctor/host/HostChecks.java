@@ -1,0 +1,182 @@
+package org.pgwatchdog.tools.doctor.host;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.pgwatchdog.bridge.conf.BridgeSettings;
+import org.pgwatchdog.bridge.conf.WatchdogSettings;
+import org.pgwatchdog.daemon.wiring.VipGuards;
+import org.pgwatchdog.tools.client.Status;
+import org.pgwatchdog.tools.doctor.check.Check;
+import org.pgwatchdog.tools.doctor.check.CheckFinding;
+
+/// The checks of this host and of the servers it talks to, except AWS.
+public final class HostChecks {
+    private static final String WITNESS = "local_pgpool is off: there is no pgpool here";
+
+    private HostChecks() {}
+
+    /// All checks, in the order of the report.
+    public static List<Check> of(NodeSubject subject, DaemonView daemon) {
+        WatchdogSettings settings = subject.settings();
+        var node = new NodeChecks(subject);
+        var address = new LocalAddressChecks(subject);
+        var names = new WrittenNames(subject);
+        var network = new NetworkChecks(settings, new SuspendedServers(settings));
+        var pool = new PoolChecks(subject);
+        var local = new LocalPrerequisites(settings);
+        boolean present = settings.local().present();
+        BridgeSettings bridge = settings.bridge();
+        List<Check> host =
+                List.of(
+                        Check.of("configuration", _ -> node.configuration()),
+                        Check.of("node-id", _ -> node.identity()),
+                        Check.of("authkey", _ -> node.key()),
+                        Check.of("directories", _ -> node.directories()),
+                        Check.of("commands", _ -> new CommandsCheck(subject).look()),
+                        Check.when(
+                                address.isNeeded(),
+                                "the virtual IP is not assigned to an interface of this host",
+                                "vip-interface",
+                                _ -> address.device()),
+                        Check.of("devices", _ -> new DevicesCheck(subject).look()),
+                        Check.of("privileges", _ -> address.privileges()),
+                        Check.of("sandbox", _ -> new SandboxCheck(subject).look()),
+                        Check.when(
+                                subject.vip().address().isPresent(),
+                                "delegate_ip is empty",
+                                "guard",
+                                _ -> new GuardCheck(subject, VipGuards.ofThisProcess()).look()),
+                        Check.of(
+                                "own-ports",
+                                _ -> new OwnPortsCheck(settings, names, daemon).look()),
+                        Check.of("peers", _ -> peers(network, daemon.status())),
+                        EncryptionCheck.of(settings, daemon),
+                        HeartbeatsCheck.of(settings, daemon),
+                        Check.of("delegate-ip", _ -> new DelegateIpCheck(settings, daemon).look()),
+                        ParametersCheck.of(settings, daemon),
+                        WitnessCheck.of(settings),
+                        Check.of("pause", _ -> PauseCheck.finding(daemon.status()).alone()),
+                        Check.of("releases", _ -> new ReleasesCheck(subject, daemon).look()),
+                        Check.when(
+                                !settings.lifecheck().trustedServers().isEmpty(),
+                                "trusted_servers is empty",
+                                "trusted-servers",
+                                _ -> network.trustedServers()),
+                        Check.when(
+                                !settings.partition().targets().isEmpty(),
+                                "np_targets is empty",
+                                "np-targets",
+                                _ -> network.partitionTargets()),
+                        Check.when(present, WITNESS, "local-pgpool", _ -> pool.running()),
+                        Check.when(present, WITNESS, "use-watchdog", _ -> pool.ownWatchdog()),
+                        Check.when(
+                                present && !bridge.pcpUser().isEmpty(),
+                                present ? "bridge_pcp_user is empty" : WITNESS,
+                                "pcp",
+                                _ -> pool.pcp()),
+                        Check.when(
+                                present && bridge.mode() == BridgeSettings.Mode.RELAY,
+                                present ? "bridge_mode is not 'relay'" : WITNESS,
+                                "hooks",
+                                _ -> pool.hooks()));
+        return Stream.of(
+                        host,
+                        databases(subject, network, daemon, local),
+                        primaryAddress(settings, daemon, local, network.suspended()))
+                .flatMap(List::stream)
+                .toList();
+    }
+
+    private static List<Check> primaryAddress(
+            WatchdogSettings settings,
+            DaemonView daemon,
+            LocalPrerequisites local,
+            SuspendedServers suspended) {
+        return settings.primaryAddressName().isEmpty()
+                ? List.of()
+                : List.of(
+                        Check.of(
+                                "primary-address",
+                                suspended.orElse(
+                                        new PrimaryAddressCheck(settings, daemon, local)::look)));
+    }
+
+    /// @param known the status of the running daemon, which knows who refuses it
+    static List<CheckFinding> peers(NetworkChecks network, Optional<Status> known) {
+        return Stream.concat(
+                        known.map(PeersCheck::findings).orElse(List.of()).stream(),
+                        network.peers(known).stream())
+                .toList();
+    }
+
+    private static List<Check> databases(
+            NodeSubject subject,
+            NetworkChecks network,
+            DaemonView daemon,
+            LocalPrerequisites local) {
+        WatchdogSettings settings = subject.settings();
+        BridgeSettings bridge = settings.bridge();
+        SuspendedServers suspended = network.suspended();
+        var sightings = LoginsCheck.survey(settings);
+        boolean hasBackends = bridge.backends().stream().anyMatch(BridgeSettings.Backend::isUsed);
+        return List.of(
+                Check.when(
+                        hasBackends,
+                        "no backend is configured",
+                        "backends",
+                        _ -> network.backends()),
+                Check.when(
+                        bridge.mode() != BridgeSettings.Mode.OFF && hasBackends,
+                        "bridge_mode is off, or no backend is configured",
+                        "backend-logins",
+                        suspended.orElse(_ -> new LoginsCheck(settings, sightings).look())),
+                Check.when(
+                        bridge.mode() != BridgeSettings.Mode.OFF
+                                && bridge.clusteringMode()
+                                        == BridgeSettings.ClusteringMode.STREAMING_REPLICATION,
+                        "bridge_mode is off, or the backends do not use streaming replication",
+                        "backend-status",
+                        _ -> new BackendStatusCheck(settings, daemon, sightings).look()),
+                Check.when(
+                        bridge.primaryFencing(),
+                        "primary_fencing is off",
+                        "primary-fencing",
+                        _ -> new FencingCheck(settings).look()),
+                Check.when(
+                        settings.replication().managed(),
+                        "manage_replication is off",
+                        "replication",
+                        suspended.orElse(
+                                new ManagedReplicationCheck(settings, daemon, local)::look)),
+                Check.when(
+                        settings.replication().managed(),
+                        "manage_replication is off",
+                        "standby-host",
+                        suspended.orElse(new StandbyHostCheck(settings)::look)),
+                Check.when(
+                        settings.replication().managed(),
+                        "manage_replication is off",
+                        "roles",
+                        suspended.orElse(new RolesCheck(settings, local)::look)),
+                Check.when(
+                        settings.replication().managed(),
+                        "manage_replication is off",
+                        "access-rules",
+                        suspended.orElse(_ -> new AccessRulesCheck(subject).look())),
+                Check.when(
+                        settings.replication().managed(),
+                        "manage_replication is off",
+                        "updates",
+                        _ -> new UpdatesCheck(settings).look()),
+                Check.when(
+                        settings.replication().managed(),
+                        "manage_replication is off",
+                        "failover",
+                        _ ->
+                                FailoverCheck.findings(
+                                        daemon.status(),
+                                        settings.failoverLimits(),
+                                        settings.synchronous())));
+    }
+}

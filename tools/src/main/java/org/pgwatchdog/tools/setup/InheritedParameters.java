@@ -1,0 +1,103 @@
+package org.pgwatchdog.tools.setup;
+
+import java.io.IOException;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import org.pgwatchdog.bridge.conf.SynchronousSetting;
+import org.pgwatchdog.bridge.conf.WatchdogSettings;
+import org.pgwatchdog.bridge.conf.WitnessSettings;
+import org.pgwatchdog.daemon.parameters.NodeParameters;
+
+/// The cluster-wide parameters that `setup --join` takes from the cluster. They replace the values in this host's files, and those
+/// that `setup` would choose for a new cluster.
+///
+/// @param values including those that the cluster leaves at their defaults
+/// @param written the names of all parameters that are set on another host
+record InheritedParameters(Map<String, String> values, Set<String> written) {
+    static final InheritedParameters NONE = new InheritedParameters(Map.of(), Set.of());
+
+    /// Reads the primary's file. The user postgres can write it, so only valid values of cluster-wide parameters are accepted.
+    ///
+    /// @throws SetupRefusal also if an option contradicts the cluster
+    static InheritedParameters parse(String text, SetupRequest request)
+            throws SetupRefusal, IOException {
+        NodeParameters cluster;
+        try {
+            cluster = NodeParameters.CODEC.parser().parse(text);
+        } catch (IllegalArgumentException _) {
+            throw new SetupRefusal(
+                    NodeParameters.FILE
+                            + " in the primary's data directory is damaged. Restart pgwatchdog on that host to have it written again");
+        }
+        Map<String, String> values = new TreeMap<>();
+        cluster.values()
+                .forEach((name, value) ->
+                        WatchdogSettings.clusterWideValue(name, value)
+                                .filter(valid -> valid.matches("[^\\p{Cc}\\\\]*"))
+                                .ifPresent(valid -> values.put(name, valid)));
+        reconcile(values, "--vip", "delegate_ip", request.vip());
+        reconcile(values, "--primary-ip", "primary_ip", request.primaryIp());
+        for (MethodOption option : MethodOption.values()) {
+            reconcile(values, option.flag(), option.parameter(), request.method().get(option));
+        }
+        reconcile(
+                values,
+                "--asynchronous",
+                SynchronousSetting.NAME,
+                Optional.of("off").filter(_ -> request.replication().asynchronous()));
+        // A shared directory can have another mount point on this host.
+        request.witnessStore().ifPresent(_ -> values.remove(WitnessSettings.KEY));
+        return new InheritedParameters(values, cluster.written());
+    }
+
+    /// An option may repeat the cluster's value, or add one that the cluster does not have yet.
+    private static void reconcile(
+            Map<String, String> values, String option, String name, Optional<String> asked)
+            throws SetupRefusal {
+        if (asked.isEmpty()) {
+            return;
+        }
+        String value = values.remove(name);
+        if (value != null && !value.isEmpty() && !value.equalsIgnoreCase(asked.get())) {
+            throw new SetupRefusal(
+                    "%s contradicts the cluster, which has %s = '%s'. Leave the option out"
+                            .formatted(option, name, value));
+        }
+    }
+
+    boolean has(String name) {
+        return values.containsKey(name);
+    }
+
+    /// Writes the values that the cluster sets, and corrects those that this host sets differently.
+    void addTo(OwnFile own, Configuration conf) {
+        values.forEach((name, value) -> {
+            Optional<String> present = conf.writtenValue(name);
+            if (present.isPresent()
+                    ? !WatchdogSettings.clusterWideValue(name, present.get())
+                            .equals(Optional.of(value))
+                    : written.contains(name)) {
+                own.require(name, value, "as in the cluster");
+            }
+        });
+    }
+
+    /// Names the parameters that other hosts set, and that this host still lacks.
+    ///
+    /// @param planned the names that this host will set
+    Optional<String> note(Set<String> planned) {
+        String missing =
+                written.stream()
+                        .filter(name -> !planned.contains(name) && name.matches("\\w+"))
+                        .collect(Collectors.joining(", "));
+        return missing.isEmpty()
+                ? Optional.empty()
+                : Optional.of(
+                        "other hosts also set these parameters, which setup does not copy: "
+                                + missing
+                                + ". Add those that this host needs");
+    }
+}

@@ -1,0 +1,198 @@
+package org.pgwatchdog.tools.setup;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import org.pgwatchdog.bridge.conf.BridgeSettings;
+import org.pgwatchdog.bridge.conf.BridgeSettings.Commands;
+import org.pgwatchdog.bridge.conf.ConfEdit;
+import org.pgwatchdog.bridge.conf.OldRelease;
+import org.pgwatchdog.bridge.conf.PgpoolConf;
+import org.pgwatchdog.bridge.conf.WatchdogSettings;
+import org.pgwatchdog.daemon.control.HookEvent;
+import org.pgwatchdog.daemon.wiring.ServedAddresses;
+
+/// The necessary changes in pgpool's own files: its watchdog is switched off, and it asks the cluster before a failover
+/// takes effect.
+final class PoolChanges {
+    private static final String SEARCH = "search_primary_node_timeout";
+    private static final String ON_SHUTDOWN = "failover_on_backend_shutdown";
+
+    private static final String IN_TURNS = "serialize_accept";
+    private static final String LIFE = "child_life_time";
+    private static final String LISTEN = "listen_addresses";
+
+    private final Configuration conf;
+    private final ConfEdit edit;
+
+    /// @param more lines that it needs besides
+    PoolChanges(
+            Configuration conf, WatchdogSettings settings, String program, Map<String, String> more)
+            throws IOException {
+        BridgeSettings.Mode mode = settings.bridge().mode();
+        this.conf = conf;
+        this.edit = new ConfEdit(conf.poolFile(), Files.readAllBytes(conf.poolFile()));
+        more.forEach(edit::set);
+        if (!value("use_watchdog").map(PgpoolConf::isOff).orElse(true)) {
+            edit.set("use_watchdog", "off");
+        }
+        if (mode == BridgeSettings.Mode.MANAGED) {
+            edit.set("health_check_period", "0");
+            edit.set("failover_on_backend_error", "off");
+            // Without the line it is on in 4.3.5 and 4.5.0, among others, whatever their sample
+            // says.
+            if (!value(ON_SHUTDOWN).map(PgpoolConf::isOff).orElseGet(() -> isBefore43(conf))) {
+                edit.set(ON_SHUTDOWN, "off");
+            }
+        }
+        if (settings.replication().managed()
+                && value(IN_TURNS).isEmpty()
+                && value(LIFE).isEmpty()) {
+            // Otherwise a pgpool up to 4.4 closes the connections that have waited for a new
+            // primary.
+            edit.set(IN_TURNS, "on");
+            edit.set(LIFE, "0");
+        }
+        if (mode != BridgeSettings.Mode.OFF
+                && !isShort(value(SEARCH))
+                && !more.containsKey(SEARCH)) {
+            // If only this pgpool loses contact to the primary, it serves no clients for this time.
+            edit.set(SEARCH, "10");
+        }
+        for (HookEvent event : HookEvent.values()) {
+            setCommand(event, settings, program);
+        }
+    }
+
+    /// Puts the hook in the place of one of pgpool's commands, or empties it where pgpool decides nothing.
+    private void setCommand(HookEvent event, WatchdogSettings settings, String program) {
+        BridgeSettings.Mode mode = settings.bridge().mode();
+        String today = event.word() + "_command";
+        String key = conf.original().writtenName(today);
+        boolean isFollow = today.equals(Configuration.FOLLOW_PRIMARY);
+        Optional<String> now = value(key).filter(command -> !command.isEmpty());
+        // With manage_replication the standbys stay attached while they turn to a new primary.
+        if (mode == BridgeSettings.Mode.MANAGED || (isFollow && settings.replication().managed())) {
+            now.ifPresent(_ -> edit.set(key, ""));
+            return;
+        }
+        // If this command is set, pgpool detaches all other standbys when there is a new primary.
+        boolean isWanted =
+                now.isPresent()
+                        || !isFollow
+                        || conf.ownValue(today).filter(command -> !command.isEmpty()).isPresent();
+        String line =
+                now.filter(hook -> isSafeHook(hook) && isOf(program, hook))
+                        .orElse(hook(event, program));
+        if (runsInBackground(event, settings.bridge()) && !line.strip().endsWith("&")) {
+            line += " &";
+        }
+        if (mode == BridgeSettings.Mode.RELAY && isWanted && !now.equals(Optional.of(line))) {
+            edit.set(key, line);
+        }
+    }
+
+    /// Has pgpool listen where the clients of the virtual IP come to. Its default is localhost.
+    ///
+    /// @param isTranslated see [ServedAddresses#include]
+    /// @return whether it did not
+    boolean openTo(String vip, boolean isTranslated) {
+        List<String> listening = List.of(value(LISTEN).orElse("localhost").split(","));
+        boolean isClosed = !ServedAddresses.include(listening, vip, isTranslated);
+        if (isClosed) {
+            edit.set(LISTEN, "*");
+        }
+        return isClosed;
+    }
+
+    private static boolean isBefore43(Configuration conf) {
+        return conf.program()
+                .map(program -> program.release().isPresent())
+                .orElseGet(() -> OldRelease.isOld(conf.original()));
+    }
+
+    private static boolean isShort(Optional<String> time) {
+        return time.filter(text -> text.strip().matches("([1-9]|[12][0-9]|30)\\s*s?")).isPresent();
+    }
+
+    private Optional<String> value(String key) {
+        return conf.original().value(key);
+    }
+
+    /// The changes of pgpool.conf, one per line, each with the old value.
+    List<String> lines() {
+        List<String> lines = new ArrayList<>();
+        for (ConfEdit.Change change : edit.changes()) {
+            String was =
+                    change.before()
+                            .map(before -> "   # line " + change.where().line() + ", was " + before)
+                            .orElse("");
+            lines.add(change.key() + " = " + change.value() + was);
+        }
+        return lines;
+    }
+
+    /// The parameters that are changed.
+    List<String> names() {
+        return edit.changes().stream().map(ConfEdit.Change::key).toList();
+    }
+
+    FileChange file() {
+        return new FileChange(conf.poolFile(), edit.content(), new FileChange.Access.Open(), true);
+    }
+
+    /// The line for `login` that is missing in pgpool's pcp.conf; empty if it is there.
+    static Optional<String> pcpLine(Path pcpConf, PcpLogin login) throws IOException {
+        String line = login.userLine();
+        boolean isThere =
+                FileChange.read(pcpConf).lines().anyMatch(one -> one.strip().equals(line));
+        return isThere ? Optional.empty() : Optional.of(line);
+    }
+
+    /// `pcpConf` with this line in the place of the login of an earlier setup, if it has one: pgpool takes the first.
+    static FileChange withLine(Path pcpConf, String line, Path like) throws IOException {
+        String others =
+                FileChange.read(pcpConf)
+                        .lines()
+                        .filter(one -> !one.strip().startsWith(PcpLogin.USER + ":"))
+                        .map(one -> one + "\n")
+                        .collect(Collectors.joining());
+        return new FileChange(
+                pcpConf,
+                (others + line + "\n").getBytes(StandardCharsets.ISO_8859_1),
+                new FileChange.Access.Like(like),
+                true);
+    }
+
+    private static boolean isSafeHook(String command) {
+        return Commands.isHook(command) && !HookEvent.mayCrashPgpool(command);
+    }
+
+    /// Whether the hook calls this program, and not one of an archive in `/opt`, which goes when a package takes its place.
+    private static boolean isOf(String program, String hook) {
+        String called = hook.strip().replaceAll("^['\"]|['\"]?\\s.*", "");
+        return !program.startsWith("/") || !called.startsWith("/") || called.equals(program);
+    }
+
+    /// While pgpool waits for its `failback_command`, it ends each session that works, and soon has no child left for a second.
+    /// It need not wait if a second primary is fenced, and the operator has no such command.
+    private static boolean runsInBackground(HookEvent event, BridgeSettings bridge) {
+        return event == HookEvent.FAILBACK
+                && bridge.primaryFencing()
+                && bridge.commands().failback().isEmpty();
+    }
+
+    private static String hook(HookEvent event, String program) {
+        return program
+                + " notify "
+                + event.word()
+                + " "
+                + HookEvent.PLACEHOLDERS.replace('\n', ' ');
+    }
+}

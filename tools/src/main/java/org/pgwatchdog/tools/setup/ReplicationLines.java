@@ -1,0 +1,246 @@
+package org.pgwatchdog.tools.setup;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.pgwatchdog.bridge.conf.FailoverLimitSettings;
+import org.pgwatchdog.bridge.conf.PgpoolConf;
+import org.pgwatchdog.bridge.conf.SynchronousSetting;
+import org.pgwatchdog.core.model.BackendStatuses;
+
+/// The lines of the configuration that `manage_replication` needs. For a new cluster they include the backends: one on the
+/// host of each node.
+final class ReplicationLines {
+    private static final String PRIMARY_ONLY = "bridge_primary_only";
+    private static final String FOLLOWS_PRIMARY = "leader_follows_primary";
+    private static final String SLOTS_ON_STANDBYS = "replication_slots_on_standbys";
+    private static final String DEAD_CLIENT_TIMEOUT = "bridge_dead_client_timeout";
+    private static final String SLOT_LIMIT = "replication_slot_limit";
+
+    private final Configuration conf;
+    private final Host host;
+    private final SetupRequest request;
+    private final RoleLines roles;
+    private final Map<String, String> forPool = new LinkedHashMap<>();
+    private final ClientDefaults clients;
+
+    ReplicationLines(Configuration conf, Host host, SetupRequest request, RoleLines roles) {
+        this.roles = roles;
+        this.conf = conf;
+        this.host = host;
+        this.request = request;
+        this.clients = new ClientDefaults(conf, request, forPool);
+    }
+
+    /// What a new cluster needs for its clients, after [#addTo].
+    ClientDefaults clients() {
+        return clients;
+    }
+
+    /// The values for pgpool's own file, in their order, after [#addTo].
+    Map<String, String> forPool() {
+        return forPool;
+    }
+
+    /// `bridge_mode` as it will be. A new cluster gets the faster one.
+    String mode() {
+        return conf.text("bridge_mode").orElse(isNew() ? "managed" : "relay");
+    }
+
+    /// Whether this run of `setup` creates the cluster.
+    boolean isNew() {
+        return request.replication().primary().isPresent()
+                && conf.text("backend_hostname1").isEmpty();
+    }
+
+    void addTo(OwnFile own, List<String> nodes, List<String> notes)
+            throws SetupRefusal, IOException {
+        if (request.replication().wanted()) {
+            own.require(
+                    "manage_replication",
+                    "on",
+                    "pgwatchdog promotes a standby, repoints the others, and rewinds the former primary");
+            if (!conf.managesReplication()) {
+                failoverLimits(own);
+            }
+        } else if (!conf.managesReplication()) {
+            if (request.replication().updatesRoles()) {
+                throw new SetupRefusal("--update-roles needs manage_replication = on");
+            }
+            return;
+        }
+        if (isNew()) {
+            newCluster(own, nodes);
+        } else {
+            refuseOptionsOfANewCluster();
+            dataDirectories(own);
+        }
+        new SynchronousLines(conf, request, nodes.size(), notes).addTo(own, isNew());
+        roles.addTo(own, forPool, isNew());
+    }
+
+    /// Written only when `manage_replication` is turned on, so that a cluster that already has it keeps its behavior.
+    private void failoverLimits(OwnFile own) {
+        if (conf.value(FailoverLimitSettings.MAX_LOSS).isEmpty()) {
+            own.add(
+                    FailoverLimitSettings.MAX_LOSS,
+                    "1MB",
+                    "an automatic failover may lose at most this much WAL");
+        }
+        if (conf.value(FailoverLimitSettings.STALL_TIMEOUT).isEmpty()) {
+            own.add(
+                    FailoverLimitSettings.STALL_TIMEOUT,
+                    "30",
+                    "a primary that cannot write WAL for this many seconds is replaced");
+        }
+        if (conf.value(FailoverLimitSettings.CRASH_RECOVERY_TIMEOUT).isEmpty()) {
+            own.add(
+                    FailoverLimitSettings.CRASH_RECOVERY_TIMEOUT,
+                    "2",
+                    "a standby takes over after this many seconds of crash recovery, if nothing is lost");
+        }
+    }
+
+    private void newCluster(OwnFile own, List<String> nodes) throws SetupRefusal, IOException {
+        List<PostgresScan.Server> found = PostgresScan.running(request.root());
+        if (found.isEmpty()) {
+            PostgresScan.refuseServerWithoutUnit(request.root());
+        }
+        if (found.size() != 1) {
+            throw new SetupRefusal(
+                    (found.isEmpty()
+                                    ? "PostgreSQL is not running on this host: start it"
+                                    : "several PostgreSQL servers run on this host: stop all but one")
+                            + ", or write the backends into "
+                            + conf.poolFile());
+        }
+        for (int id = 0; id < nodes.size(); id++) {
+            forPool.put("backend_hostname" + id, nodes.get(id));
+            forPool.put("backend_port" + id, Integer.toString(found.getFirst().port()));
+            forPool.put("backend_weight" + id, "1");
+            forPool.put("backend_data_directory" + id, found.getFirst().data().toString());
+            forPool.put("backend_application_name" + id, "backend" + id);
+        }
+        String primary = request.replication().primary().orElseThrow();
+        if (request.root().equals(Path.of("/")) && host.networkOf(primary).isEmpty()) {
+            roles.join(primary, found.getFirst().port());
+        }
+        if (conf.text("connect_timeout").isEmpty()) {
+            forPool.put("connect_timeout", "3000");
+        }
+        slots(own);
+        if (conf.value(FailoverLimitSettings.AUTO_SWITCHOVER).isEmpty()) {
+            own.add(
+                    FailoverLimitSettings.AUTO_SWITCHOVER,
+                    "on",
+                    "the primary leaves a host that cannot serve clients");
+        }
+        if (conf.value(DEAD_CLIENT_TIMEOUT).isEmpty()) {
+            own.add(
+                    DEAD_CLIENT_TIMEOUT,
+                    "60",
+                    "the sessions of a failed client host do not occupy Pgpool-II for hours");
+        }
+        clients.choose(found.getFirst());
+
+        if (conf.writtenValue("bridge_mode").isEmpty() && mode().equals("managed")) {
+            own.add(
+                    "bridge_mode",
+                    mode(),
+                    "pgwatchdog detects a failure sooner than Pgpool-II does");
+            own.add(
+                    "health_check_timeout",
+                    "3",
+                    "long enough for a restart of PostgreSQL, but a server that hangs is replaced");
+            own.add("health_check_max_retries", "2", "");
+            primaryOnly(own);
+        }
+    }
+
+    private void slots(OwnFile own) {
+        if (conf.value(SLOTS_ON_STANDBYS).isEmpty()) {
+            own.add(
+                    SLOTS_ON_STANDBYS,
+                    "on",
+                    "a new primary has the WAL that an absent server needs");
+        }
+        if (conf.value(SLOT_LIMIT).isEmpty()) {
+            own.add(
+                    SLOT_LIMIT,
+                    "25%",
+                    "this share of the WAL disk is available for an absent server");
+        }
+    }
+
+    private void primaryOnly(OwnFile own) {
+        boolean balances =
+                !PgpoolConf.isOff(
+                        forPool.getOrDefault(
+                                "load_balance_mode",
+                                conf.poolValue("load_balance_mode").orElse("on")));
+        boolean queries =
+                conf.text("wd_lifecheck_method").filter("query"::equalsIgnoreCase).isPresent();
+        boolean isWanted =
+                conf.writtenValue(PRIMARY_ONLY).isEmpty()
+                        && conf.value(PRIMARY_ONLY).filter(PgpoolConf::isOff).isEmpty();
+        if (!balances && !queries && isWanted) {
+            own.add(PRIMARY_ONLY, "on", "no standby can affect the clients of Pgpool-II");
+            if (conf.value(FOLLOWS_PRIMARY).isEmpty()) {
+                own.add(
+                        FOLLOWS_PRIMARY,
+                        "at_promotion",
+                        "no client notices the loss of a standby's host");
+            }
+            if (conf.value("bridge_pcp_listen").isEmpty()) {
+                own.add(
+                        "bridge_pcp_listen",
+                        "localhost:9897",
+                        "here the PCP tools show and change the cluster's status of the standbys");
+            }
+        }
+    }
+
+    /// The command that has created the cluster may be repeated, but its options must not be ignored.
+    private void refuseOptionsOfANewCluster() throws SetupRefusal {
+        if (request.replication().asynchronous()
+                && !conf.text(SynchronousSetting.NAME).map(PgpoolConf::isOff).orElse(true)) {
+            throw new SetupRefusal(
+                    "--asynchronous does not change an existing cluster; set "
+                            + SynchronousSetting.NAME
+                            + " = off on each node");
+        }
+        if (request.replication().balancesLoad()
+                && conf.poolValue("load_balance_mode").map(PgpoolConf::isOff).orElse(false)) {
+            throw new SetupRefusal(
+                    "--load-balance does not change an existing cluster; set load_balance_mode = on in "
+                            + conf.poolFile());
+        }
+    }
+
+    /// Each node needs to know only that of its own host. After a major upgrade, another server has the backend's port.
+    private void dataDirectories(OwnFile own) throws IOException {
+        for (int id = 0; id < BackendStatuses.BACKENDS_MAX; id++) {
+            if (!conf.isBackendOn(host, id)) {
+                continue;
+            }
+            String key = "backend_data_directory" + id;
+            String port = conf.text("backend_port" + id).orElse("").strip();
+            Optional<Path> configured = conf.text(key).map(Path::of);
+            Optional<Path> found = PostgresScan.otherThan(configured, port, request.root());
+            if (found.isEmpty()) {
+                continue;
+            }
+            if (configured.isPresent() && conf.ownValue(key).isEmpty()) {
+                forPool.put(key, found.get().toString());
+            } else {
+                own.require(
+                        key,
+                        found.get().toString(),
+                        "the data directory of the server at port " + port);
+            }
+        }
+    }
+}

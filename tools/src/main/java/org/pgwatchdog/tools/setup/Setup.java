@@ -1,0 +1,724 @@
+package org.pgwatchdog.tools.setup;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.pgwatchdog.bridge.conf.BridgeSettings;
+import org.pgwatchdog.bridge.conf.NeededFiles;
+import org.pgwatchdog.bridge.conf.SettingsResult;
+import org.pgwatchdog.bridge.conf.StandardFiles;
+import org.pgwatchdog.bridge.conf.WatchdogSettings;
+import org.pgwatchdog.command.Account;
+import org.pgwatchdog.command.files.DurableFiles;
+import org.pgwatchdog.daemon.failover.DerivedLogins;
+import org.pgwatchdog.daemon.service.BootUnits;
+import org.pgwatchdog.daemon.service.ServiceUser;
+import org.pgwatchdog.daemon.wiring.OwnAddress;
+import org.pgwatchdog.daemon.wiring.PoolProgram;
+import org.pgwatchdog.daemon.wiring.ServedAddresses;
+import org.pgwatchdog.session.SessionException;
+import org.pgwatchdog.tools.client.LocalDaemon;
+import org.pgwatchdog.tools.setup.FileChange.Access;
+import org.pgwatchdog.tools.setup.Host.Pool;
+
+/// Determines what the service needs to run beside the pgpool of this host, and plans the missing files.
+public final class Setup {
+    private static final String RESTART_DAEMON =
+            "systemctl restart pgwatchdog   # on one host at a time";
+
+    private final SetupRequest request;
+    private final Host host;
+    private final Path directory;
+    private final Configuration conf;
+    private final Optional<Pool> pool;
+    private final SetupKey key;
+    private final RoleLines roles;
+    private final AwsChanges aws;
+    private final List<String> report = new ArrayList<>();
+    private final List<String> notes = new ArrayList<>();
+    private final List<FileChange> files = new ArrayList<>();
+    private final Optional<Account> reader;
+    private Optional<ShutdownUnit> shutdownUnit = Optional.empty();
+    private List<Path> obsolete = List.of();
+    private Optional<NodeListChange> listChange = Optional.empty();
+    private String newRole = "";
+    private boolean changesUnits;
+    private boolean poolIsReady;
+    private boolean poolListensEverywhere;
+
+    /// A plan whose ports and addresses have yet to be checked.
+    private record Draft(SetupPlan plan, ConflictCheck check) {
+        SetupPlan checked() throws SetupRefusal, IOException {
+            return check.applyTo(plan);
+        }
+    }
+
+    /// @param reader the user as whom the plan is made; empty if the process has not switched
+    private Setup(
+            SetupRequest request,
+            Host host,
+            Path poolFile,
+            Optional<Account> reader,
+            InheritedParameters inherited)
+            throws SetupRefusal, IOException {
+        this.reader = reader;
+        this.request = request;
+        this.host = host;
+        this.directory = request.root().resolve("etc/pgwatchdog");
+        this.pool = PoolFile.runningWith(poolFile, request, host);
+        Configuration written =
+                Configuration.read(
+                        poolFile,
+                        directory.resolve("pgwatchdog.conf"),
+                        pool.flatMap(Pool::program).or(() -> PoolProgram.installed(request.root())),
+                        inherited);
+        this.conf =
+                request.replication().primary().isPresent() && OldSample.isIn(written)
+                        ? OldSample.forNewCluster(written)
+                        : written;
+        this.key = new SetupKey(conf, request);
+        this.roles = new RoleLines(conf, request, key);
+        this.aws = new AwsChanges(conf, request, host);
+    }
+
+    /// Examines the host and creates the plan.
+    ///
+    /// @throws SetupRefusal if the operator must provide missing information, or if the resulting configuration would
+    /// be invalid
+    public static SetupPlan plan(SetupRequest request, boolean isDryRun)
+            throws SetupRefusal, IOException {
+        Host host = new HostScan(request).look();
+        Optional<PoolSamples> samples = PoolSamples.ifUnconfigured(request, host);
+        return samples.isPresent()
+                ? samples.get().plan(isDryRun, file -> plan(request, host, file))
+                : plan(request, host, PoolFile.find(request, host));
+    }
+
+    private static SetupPlan plan(SetupRequest request, Host host, Path poolFile)
+            throws SetupRefusal, IOException {
+        if (!host.startsServices()) {
+            // In a container the daemon runs as this command does.
+            return new Setup(request, host, poolFile, Optional.empty(), InheritedParameters.NONE)
+                    .plan()
+                    .checked();
+        }
+        ServiceUser service = serviceUser(PoolFile.runningWith(poolFile, request, host));
+        Delegates delegates = Delegates.of(service);
+        Path ownFile = request.root().resolve(StandardFiles.OWN_FILE);
+        Optional<Account> reader =
+                delegates.canInfluence(
+                                List.of(poolFile, Configuration.presentOwn(poolFile, ownFile)))
+                        ? service.account().filter(account -> !account.isRoot())
+                        : Optional.empty();
+        return Delegates.as(
+                        reader,
+                        () ->
+                                new Setup(request, host, poolFile, reader, InheritedParameters.NONE)
+                                        .plan())
+                .checked()
+                .delegatedTo(delegates);
+    }
+
+    private static ServiceUser serviceUser(Optional<Pool> pool) {
+        return pool.map(running -> new ServiceUser(running.user()))
+                .or(ServiceUser::ofThisHost)
+                .orElse(ServiceUser.PACKAGED);
+    }
+
+    private Draft plan() throws SetupRefusal, IOException {
+        new ServerControl(request, host, conf)
+                .check()
+                .forEach(text -> report.add("warning: " + text));
+        OwnFile own = new OwnFile(conf);
+        OwnLines lines = new OwnLines(conf, own);
+        List<String> nodes = lines.nodes(request.nodes());
+        OwnNode node = OwnNode.find(request.nodeId(), conf, nodes, host);
+        if (request.joins()) {
+            return join(nodes, node);
+        }
+        introduce(nodes, node);
+        conf.inherited().addTo(own, conf);
+        new VipLines(conf, host, notes).addTo(own, request, nodes.get(node.id()));
+        key(own);
+        lines.release(request).ifPresent(notes::add);
+        conf.converted().ifPresent(this::convert);
+        lines.commands();
+        new WitnessLines(conf, request, notes).addTo(own);
+        ReplicationLines replication = new ReplicationLines(conf, host, request, roles);
+        replication.addTo(own, nodes, notes);
+        if (replication.isNew()) {
+            requireTls(own);
+            newRole = roleOf(nodes.get(node.id()));
+        }
+        Map<String, String> forPool = new LinkedHashMap<>(replication.forPool());
+        if (NodeListChange.appliesTo(conf, request)) {
+            forPool.putAll(NodeListChange.backendLines(conf, request));
+        }
+        PoolAccess rules = new PoolAccess(conf, request, roles, forPool, nodes);
+        rules.choose(replication.isNew(), isPrimary(nodes.get(node.id())));
+        roles.passwordFile(secret()).ifPresent(files::add);
+        PrimaryFencing fencing = new PrimaryFencing(conf, host, request, notes);
+        fencing.addTo(own, nodes.size());
+        Optional<PcpLogin> login = pcpLogin(own, lines);
+        switch (replication.mode()) {
+            case "managed" -> {
+                lines.healthCheck();
+                lines.search();
+            }
+            case "relay" -> lines.search();
+            default -> {}
+        }
+        aws.addRouteTables(own, draft -> settingsWith(draft, node, forPool));
+        ownFiles(own, node, login);
+        SettingsResult.Loaded result =
+                new ConfigValidation(conf, files, request).check(node.id(), forPool);
+        if (NodeListChange.appliesTo(conf, request)) {
+            listChange = Optional.of(NodeListChange.checked(conf, request, result.settings()));
+        }
+        if (request.isForThisHost()) {
+            if (replication.isNew() && isPrimary(nodes.get(node.id()))) {
+                survey(nodes, node).requireNoCluster();
+            }
+            key.refuseToSplit(result.settings());
+            refuseWhatTheServiceRefuses(result.settings());
+        }
+        fence(fencing, result.settings());
+        report.add("");
+        poolFiles(result.settings(), login, forPool);
+        clientFiles(replication.clients(), nodes.get(node.id()), result.settings());
+        accessFile(rules);
+        if (replication.isNew() && host.startsServices()) {
+            shutdownUnit = ShutdownUnit.ifDisabled(request);
+            restartPoolOnFailure();
+        }
+        return finish(
+                result,
+                rules,
+                "the configuration of node " + node.id() + " of " + nodes.size() + " is usable");
+    }
+
+    private void requireTls(OwnFile own) {
+        if (key.value().isPresent() && !conf.isLegacy() && conf.value("peer_tls").isEmpty()) {
+            own.add(
+                    "peer_tls",
+                    "required",
+                    "a new cluster has no built-in watchdog, so no node may connect without TLS");
+        }
+    }
+
+    private WatchdogSettings settingsWith(
+            FileChange ownFile, OwnNode node, Map<String, String> forPool)
+            throws SetupRefusal, IOException {
+        List<FileChange> planned = Stream.concat(files.stream(), Stream.of(ownFile)).toList();
+        return new ConfigValidation(conf, planned, request).check(node.id(), forPool).settings();
+    }
+
+    /// Finds the primary, and then plans as if `--primary` had named its host.
+    private Draft join(List<String> nodes, OwnNode node) throws SetupRefusal, IOException {
+        if (request.generatesKey() || roles.logins().isEmpty() || !request.isForThisHost()) {
+            throw new SetupRefusal(
+                    "--join logs in to the running cluster, so it needs the cluster's key (--authkey) and cannot be"
+                            + " used with --root");
+        }
+        ClusterSurvey survey = survey(nodes, node);
+        Setup standby = standbyOf(survey.primary());
+        standby.report.add("the cluster's primary is on " + survey.primary());
+        standby.notes.addAll(survey.notes());
+        if (standby.conf.inherited().values().isEmpty()) {
+            standby.notes.add(
+                    "the cluster's parameters were not copied, because pgwatchdog on "
+                            + survey.primary()
+                            + " is of an earlier release or has not run yet. Compare "
+                            + conf.ownFile()
+                            + " with that host's file, especially vip_method, before you start pgwatchdog here");
+        }
+        return standby.plan();
+    }
+
+    /// An earlier release has stored only the primary address.
+    private Setup standbyOf(String primary) throws SetupRefusal, IOException {
+        int port = PostgresScan.onlyRunning(request.root()).port();
+        DerivedLogins logins = roles.logins().orElseThrow();
+        try {
+            Optional<String> stored = SharedFiles.readParameters(primary, port, logins);
+            InheritedParameters inherited =
+                    stored.isPresent()
+                            ? InheritedParameters.parse(stored.get(), request)
+                            : InheritedParameters.NONE;
+            Optional<String> address =
+                    request.primaryIp()
+                            .or(() -> Optional.ofNullable(inherited.values().get("primary_ip")))
+                            .filter(text -> !text.isEmpty());
+            if (address.isEmpty() && stored.isEmpty()) {
+                address = SharedFiles.readPrimaryIp(primary, port, logins);
+            }
+            return new Setup(
+                    request.withPrimary(primary, address),
+                    host,
+                    conf.poolFile(),
+                    reader,
+                    inherited);
+        } catch (SessionException failed) {
+            throw new SetupRefusal(
+                    "PostgreSQL on "
+                            + primary
+                            + " could not be asked for the cluster's parameters: "
+                            + failed.getMessage());
+        }
+    }
+
+    /// All hosts of a cluster that `setup` has created use the same port for PostgreSQL.
+    private ClusterSurvey survey(List<String> nodes, OwnNode node)
+            throws SetupRefusal, IOException {
+        int port = PostgresScan.onlyRunning(request.root()).port();
+        List<String> others = new ArrayList<>(nodes);
+        others.remove(node.id());
+        return roles.logins()
+                .map(logins -> ClusterSurvey.of(others, port, logins))
+                .orElse(new ClusterSurvey(List.of()));
+    }
+
+    private boolean isPrimary(String name) {
+        return request.replication().primary().filter(name::equalsIgnoreCase).isPresent();
+    }
+
+    private String roleOf(String name) {
+        return isPrimary(name)
+                ? "with the primary of a new cluster"
+                : "with a standby of " + request.replication().primary().orElseThrow();
+    }
+
+    private void introduce(List<String> nodes, OwnNode node) {
+        report.add("pgpool: " + conf.poolFile() + pool.map(Setup::shown).orElse(", not running"));
+        report.add(
+                "this node: "
+                        + node.id()
+                        + " of "
+                        + nodes.size()
+                        + ", "
+                        + nodes.get(node.id())
+                        + " ("
+                        + node.reason()
+                        + ")");
+    }
+
+    /// The login for the local Pgpool-II's PCP; empty if the operator has configured another one.
+    private Optional<PcpLogin> pcpLogin(OwnFile own, OwnLines lines)
+            throws SetupRefusal, IOException {
+        boolean isLoginOurs =
+                conf.text("bridge_pcp_user").orElse(PcpLogin.USER).equals(PcpLogin.USER);
+        Optional<PcpLogin> login =
+                Optional.of(PcpLogin.in(directory.resolve("pcppass"))).filter(_ -> isLoginOurs);
+        if (login.isPresent()) {
+            own.add(
+                    "bridge_pcp_user",
+                    PcpLogin.USER,
+                    "the login with which pgwatchdog applies the cluster's decisions to the local Pgpool-II");
+            own.add("bridge_pcp_passfile", request.inHost(login.get().passfile()), "");
+            lines.pcpHost();
+        }
+        return login;
+    }
+
+    private Draft finish(SettingsResult.Loaded result, PoolAccess rules, String verdict)
+            throws SetupRefusal, IOException {
+        PostgresChanges postgres =
+                new PostgresChanges(result.settings(), request, conf, roles, rules);
+        shutdownUnit.ifPresent(unit -> report.add(unit.report()));
+        report.addAll(postgres.report());
+        aws.plan(result.settings());
+        report.addAll(aws.report());
+        postgres.files().forEach(change -> files.add(namedByConfiguration(change)));
+        files.addAll(postgres.ownFiles());
+        if (!result.settings().replication().managed()
+                && needsPromotion(result.settings().bridge())) {
+            notes.add(
+                    "there is no failover_command: when the primary fails, pgwatchdog promotes no standby. This is correct only if another tool promotes one. With --manage-replication, pgwatchdog performs the failover");
+        }
+        for (String unit : disabledUnits(result.settings())) {
+            notes.add(unit + " does not start at boot until you run: systemctl enable " + unit);
+        }
+        notes.addAll(host.ignoredPools());
+        listChange.flatMap(NodeListChange::leftovers).ifPresent(notes::add);
+        notes.forEach(note -> report.add("note: " + note));
+        result.warnings().forEach(warning -> report.add("warning: " + warning));
+        key.warning().ifPresent(warning -> report.add("warning: " + warning));
+        report.add(verdict);
+        List<FileChange> due = new ArrayList<>();
+        for (FileChange change : files) {
+            if (!change.isDone()) {
+                due.add(change);
+            }
+        }
+        List<SetupPlan.Action> actions = new ArrayList<>(postgres.actions());
+        actions.replaceAll(action -> action.by(reader));
+        shutdownUnit.ifPresent(actions::add);
+        obsolete.forEach(
+                file -> actions.add(() -> DurableFiles.delete(file) ? "removed: " + file : ""));
+        var plan =
+                new SetupPlan(
+                        report,
+                        due,
+                        actions,
+                        next(postgres, result.settings(), due),
+                        aws.actions().stream().map(action -> action.by(reader)).toList(),
+                        aws.lastWarning(),
+                        summary(result.settings(), postgres));
+        return new Draft(
+                nextInService(plan)
+                        .filter(_ -> isInService(postgres, result.settings()))
+                        .map(plan::withNext)
+                        .orElse(plan),
+                new ConflictCheck(request, host, conf, result.settings(), poolListensEverywhere));
+    }
+
+    private SetupSummary summary(WatchdogSettings settings, PostgresChanges postgres) {
+        List<String> changes = new ArrayList<>(postgres.summary());
+        shutdownUnit.ifPresent(_ -> changes.add("the unit pgwatchdog-shutdown (enabled)"));
+        obsolete.forEach(file -> changes.add(file + " (removed)"));
+        if (!aws.actions().isEmpty()) {
+            changes.add("the AWS resources that are listed above");
+        }
+        return new SetupSummary(
+                SetupSummary.describe(settings, newRole), changes, key.announcement());
+    }
+
+    /// The next step on a host that is in service, if that host needs less than a start of all services.
+    private Optional<String> nextInService(SetupPlan plan) {
+        if (!plan.changesHost()) {
+            return Optional.of(
+                    "nothing, because nothing was changed. If an earlier run printed a command, make sure that you have run it");
+        }
+        if (plan.files().isEmpty() && !plan.preparations().isEmpty()) {
+            return Optional.of("pgwatchdog doctor");
+        }
+        boolean changesOnlyMethod =
+                !request.method().changes(conf).isEmpty()
+                        && plan.files().stream()
+                                .map(FileChange::file)
+                                .allMatch(conf.ownFile()::equals);
+        return changesOnlyMethod ? Optional.of(RESTART_DAEMON) : Optional.empty();
+    }
+
+    /// Whether the services run and start at boot, and none of them is known to need a restart.
+    private boolean isInService(PostgresChanges postgres, WatchdogSettings settings) {
+        return request.isForThisHost()
+                && poolIsReady
+                && (pool.isPresent() || !settings.local().present())
+                && !postgres.isLacking()
+                && postgres.restarts().isEmpty()
+                && disabledUnits(settings).isEmpty()
+                && listChange.filter(change -> !change.isInEffect()).isEmpty()
+                && new BootUnits(request.root()).remedy("pgwatchdog.service").isEmpty()
+                && LocalDaemon.of(settings).status().isPresent();
+    }
+
+    /// If the configuration is not root's alone, root writes no file that it names, except pgpool's files at their usual place.
+    private FileChange namedByConfiguration(FileChange change) {
+        boolean isUsual =
+                Stream.of("pool_passwd", "pool_hba.conf")
+                        .map(conf.poolFile()::resolveSibling)
+                        .anyMatch(change.file()::equals);
+        return isUsual ? change : change.by(reader);
+    }
+
+    private void clientFiles(ClientDefaults clients, String name, WatchdogSettings settings)
+            throws IOException {
+        List<String> names =
+                Stream.of(
+                                Optional.of(name),
+                                settings.vip().delegateIp(),
+                                settings.primaryIp(),
+                                MethodOption.DNS_NAME.normalize(settings.aws().route53().record()))
+                        .flatMap(Optional::stream)
+                        .toList();
+        clients.reviewCertificate(names).ifPresent(notes::add);
+        report.addAll(clients.report());
+        if (request.editsPool()) {
+            files.addAll(clients.files(names, secret()));
+        }
+    }
+
+    private void accessFile(PoolAccess rules) {
+        report.addAll(rules.report());
+        if (request.editsPool()) {
+            rules.change().ifPresent(files::add);
+        } else if (rules.change().isPresent()) {
+            poolIsReady = false;
+        }
+    }
+
+    private void fence(PrimaryFencing fencing, WatchdogSettings settings) throws IOException {
+        List<FileChange> units = fencing.files(settings);
+        for (FileChange unit : units) {
+            if (!unit.isDone()) {
+                changesUnits = true;
+                report.add("for PostgreSQL's unit, in " + unit.file() + ":");
+                new String(unit.content(), StandardCharsets.UTF_8)
+                        .lines()
+                        .filter(line -> !line.startsWith("#"))
+                        .forEach(line -> report.add("  " + line));
+            }
+            files.add(unit);
+        }
+        obsolete = changesUnits ? fencing.replacedBy(units) : List.of();
+        obsolete.forEach(
+                file -> report.add(file + ": to be removed, because that unit starts no backend"));
+    }
+
+    /// Files that were copied from another host may have its node id, and be closed to all but root.
+    private void refuseWhatTheServiceRefuses(WatchdogSettings settings) throws SetupRefusal {
+        Optional<String> wrongNode = OwnAddress.wrongNode(settings);
+        if (wrongNode.isPresent()) {
+            throw new SetupRefusal(wrongNode.get());
+        }
+        // In a container the daemon runs as this command does.
+        if (!ServiceUser.isRoot() || !host.startsServices()) {
+            return;
+        }
+        List<Path> needed =
+                new ArrayList<>(NeededFiles.of(List.of(conf.readFile(), conf.ownFile())));
+        settings.bridge().pcpPassfile().filter(Files::exists).ifPresent(needed::add);
+        List<ServiceUser.Unreadable> closed = serviceUser(pool).unreadable(needed);
+        if (!closed.isEmpty()) {
+            throw new SetupRefusal(closed);
+        }
+    }
+
+    /// Whether a primary may fail here, and pgwatchdog would promote nobody in its place.
+    private static boolean needsPromotion(BridgeSettings bridge) {
+        return bridge.mode() != BridgeSettings.Mode.OFF
+                && bridge.clusteringMode() == BridgeSettings.ClusteringMode.STREAMING_REPLICATION
+                && !bridge.commands().promotes()
+                && bridge.backends().stream().noneMatch(backend -> backend.flag().alwaysPrimary())
+                && bridge.backends().stream()
+                                .filter(backend ->
+                                        backend.isUsed() && backend.flag().failoverAllowed())
+                                .count()
+                        > 1;
+    }
+
+    /// Plans a file with current parameter names for the daemon; pgpool keeps its own file.
+    private void convert(String content) {
+        report.add(
+                conf.readFile()
+                        + ": pgpool.conf with the current parameter names, for pgwatchdog; run setup again after"
+                        + " each change of pgpool.conf");
+        addConverted(content);
+    }
+
+    private void addConverted(String content) {
+        byte[] bytes = content.getBytes(StandardCharsets.ISO_8859_1);
+        files.add(new FileChange(conf.readFile(), bytes, new Access.Like(conf.poolFile()), false));
+    }
+
+    private void key(OwnFile own) {
+        key.addTo(own, secret()).ifPresent(files::add);
+        if (key.isReplaced() && conf.managesReplication() && !roles.followsNewKey()) {
+            notes.add(
+                    "the roles and passwords that were derived from the previous key are kept. setup replaces them only if the key is changed together with --edit-pgpool --edit-postgresql");
+        }
+        if (key.value().isEmpty()) {
+            notes.add(
+                    "there is no wd_authkey: any host that can reach the watchdog port can join the cluster. To set a key, stop all nodes, including built-in watchdogs, and run setup with the same --authkey KEY on each");
+        }
+    }
+
+    private void ownFiles(OwnFile own, OwnNode node, Optional<PcpLogin> login) throws IOException {
+        Path written = conf.presentOwn();
+        boolean isMoved = !written.equals(conf.ownFile());
+        if (own.isChanged() || isMoved) {
+            files.add(
+                    new FileChange(
+                            conf.ownFile(),
+                            own.content(),
+                            new Access.Like(conf.poolFile()),
+                            false));
+        }
+        report.add("");
+        if (isMoved) {
+            report.add(
+                    written + ": its lines go to " + conf.ownFile() + ", and it is no longer read");
+        }
+        report.add(
+                own.added().isEmpty()
+                        ? conf.ownFile() + ": nothing is missing"
+                        : "for " + conf.ownFile() + ":");
+        own.added()
+                .lines()
+                .filter(line -> !line.isEmpty())
+                .forEach(line -> report.add("  " + line));
+        report.addAll(own.told());
+        if (login.filter(PcpLogin::isNew).isPresent()) {
+            files.add(FileChange.of(login.get().passfile(), login.get().passfileText(), secret()));
+        }
+        if (!node.isWritten()) {
+            Path file = conf.readFile().resolveSibling(StandardFiles.NODE_ID_FILE);
+            files.add(FileChange.of(file, node.id() + "\n", new Access.Open()));
+        }
+        files.addAll(new ServiceFiles(request, conf.readFile(), conf.poolFile(), user()).changes());
+    }
+
+    private void poolFiles(
+            WatchdogSettings settings, Optional<PcpLogin> login, Map<String, String> more)
+            throws SetupRefusal, IOException {
+        if (request.replication().primary().isPresent() && OldSample.isIn(conf)) {
+            more.putAll(OldSample.STREAMING);
+        }
+        PoolChanges changes = new PoolChanges(conf, settings, host.program(), more);
+        WatchdogSettings.Vip vip = settings.vip();
+        boolean usesAws = request.method().usesAws(conf);
+        boolean isTranslated = usesAws ? ServedAddresses.isTranslated(vip) : host.isOnEc2();
+        if ((usesAws || vip.delegateIp().isPresent())
+                && changes.openTo(vip.delegateIp().orElse("0.0.0.0"), isTranslated)) {
+            poolListensEverywhere = true;
+            notes.add(
+                    "with the previous listen_addresses, Pgpool-II refuses the clients of the virtual IP. With '*', it listens on all networks of this host, so restrict access with pool_hba.conf and a firewall");
+        }
+        Set<String> planned = new HashSet<>(settings.writtenParameters());
+        planned.addAll(changes.names());
+        conf.inherited().note(planned).ifPresent(notes::add);
+        Path pcpConf = conf.poolFile().resolveSibling("pcp.conf");
+        Optional<String> pcpLine =
+                login.isPresent() ? PoolChanges.pcpLine(pcpConf, login.get()) : Optional.empty();
+        if (!changes.lines().isEmpty()) {
+            report.add("for pgpool's own " + conf.poolFile() + ":");
+            changes.lines().forEach(line -> report.add("  " + line));
+        }
+        pcpLine.ifPresent(line -> report.add("for pgpool's own " + pcpConf + ":\n  " + line));
+        poolIsReady = changes.lines().isEmpty() && pcpLine.isEmpty();
+        if (request.editsPool() && !changes.lines().isEmpty()) {
+            files.add(changes.file());
+            if (conf.converted().isPresent()) {
+                files.removeIf(change -> change.file().equals(conf.readFile()));
+                addConverted(conf.convert(changes.file().content()));
+            }
+        }
+        if (request.editsPool() && pcpLine.isPresent()) {
+            files.add(PoolChanges.withLine(pcpConf, pcpLine.get(), conf.poolFile()));
+        }
+    }
+
+    /// The next command. pgpool comes first, because its own watchdog must release the port.
+    private String next(PostgresChanges postgres, WatchdogSettings settings, List<FileChange> due) {
+        if (postgres.isLacking()) {
+            return "the same with --edit-pgpool --edit-postgresql   # or make the changes above by hand";
+        }
+        if (!poolIsReady && !request.editsPool()) {
+            return "pgwatchdog setup --edit-pgpool"
+                    + request.poolConf().map(file -> " -f " + file).orElse("")
+                    + "   # or change pgpool's files by hand as shown, and restart it";
+        }
+        if (!host.startsServices()) {
+            return "restart pgpool, then start pgwatchdog's container";
+        }
+        String service = poolUnit();
+        if (request.replication().updatesRoles() && postgres.restarts().isEmpty()) {
+            // After a reload, pgpool's checks may miss a new entry of pool_passwd once. That is
+            // harmless only if they cannot cause a failover.
+            String pgpool =
+                    settings.bridge().mode() == BridgeSettings.Mode.MANAGED
+                            ? "systemctl reload " + service
+                            : "systemctl restart " + service;
+            return pgpool
+                    + " && systemctl restart pgwatchdog"
+                    + (postgres.needsSecondRun()
+                            ? " && pgwatchdog setup --update-roles && systemctl reload " + service
+                            : "");
+        }
+        if (request.access().updates() && postgres.restarts().isEmpty()) {
+            return "systemctl reload " + service;
+        }
+        if (addsPrimaryAddress() && postgres.restarts().isEmpty()) {
+            return RESTART_DAEMON;
+        }
+        if (listChange.isPresent() && postgres.restarts().isEmpty()) {
+            Optional<String> command = listChange.get().next(service);
+            if (command.isPresent()) {
+                return command.get();
+            }
+            if (listChange.get().isInEffect()
+                    && !due.isEmpty()
+                    && due.stream().allMatch(change -> change.file().endsWith("pg_hba.conf"))) {
+                return "nothing on this host, because PostgreSQL has reloaded pg_hba.conf";
+            }
+        }
+        return startCommand(postgres, settings, service);
+    }
+
+    private void restartPoolOnFailure() {
+        if (host.services().contains(poolUnit())) {
+            PoolRestart restart = new PoolRestart(request.root(), poolUnit());
+            report.add(restart.report());
+            if (request.editsPool()) {
+                files.add(restart.file());
+            }
+        }
+    }
+
+    /// Whether a host of an existing cluster gets a primary address, and Pgpool-II needs no change.
+    private boolean addsPrimaryAddress() {
+        boolean isNew =
+                (request.primaryIp().isPresent()
+                                && !request.primaryIp().equals(conf.text("primary_ip")))
+                        || request.method().changes(conf).keySet().stream()
+                                .anyMatch(MethodOption::isPrimaryAddress);
+        return isNew && conf.managesReplication() && poolIsReady;
+    }
+
+    private String poolUnit() {
+        return pool.flatMap(Pool::service)
+                .or(() -> host.services().stream().findFirst())
+                .orElse("pgpool");
+    }
+
+    private List<String> disabledUnits(WatchdogSettings settings) {
+        Optional<String> installed = Optional.of(poolUnit()).filter(host.services()::contains);
+        return host.startsServices()
+                ? DisabledUnits.of(request.root(), settings, installed)
+                : List.of();
+    }
+
+    /// @param service the unit of Pgpool-II
+    private String startCommand(
+            PostgresChanges postgres, WatchdogSettings settings, String service) {
+        List<String> enabled = new ArrayList<>(disabledUnits(settings));
+        enabled.add("pgwatchdog");
+        return "systemctl enable "
+                + String.join(" ", enabled)
+                + " && systemctl restart "
+                + String.join(
+                        " ",
+                        Stream.concat(
+                                        postgres.restarts().stream(),
+                                        Stream.of(service, "pgwatchdog"))
+                                .toList())
+                + (postgres.startsLast()
+                        ? "   # not yet: first start pgwatchdog on the other hosts"
+                        : "");
+    }
+
+    /// In a container, whose numbers of users are not the host's, the daemon runs as this command does.
+    private Access secret() {
+        return host.startsServices() ? new Access.Secret(user()) : new Access.Private();
+    }
+
+    private String user() {
+        return pool.map(Pool::user).orElse(ServiceUser.PACKAGED.name());
+    }
+
+    private static String shown(Pool pool) {
+        return ", runs as "
+                + pool.user()
+                + pool.service().map(unit -> " by " + unit + ".service").orElse("");
+    }
+}

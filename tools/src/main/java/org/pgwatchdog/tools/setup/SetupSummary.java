@@ -1,0 +1,78 @@
+package org.pgwatchdog.tools.setup;
+
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Collectors;
+import org.pgwatchdog.bridge.conf.WatchdogSettings;
+
+/// The facts with which the output of `setup` ends.
+///
+/// @param cluster the lines that describe this host and its cluster after the run
+/// @param otherChanges what the run changes apart from files, each as a noun phrase
+/// @param key the text that shows a generated key; may be empty
+public record SetupSummary(List<String> cluster, List<String> otherChanges, String key) {
+    /// @param role the role of this host in a cluster that it creates or joins; may be empty
+    static List<String> describe(WatchdogSettings settings, String role) {
+        int id = settings.cluster().localId().value();
+        var nodes = settings.cluster().nodes();
+        List<String> lines = new ArrayList<>();
+        lines.add(
+                "host: %s, one of %d nodes%s"
+                        .formatted(
+                                nodes.get(id).host(),
+                                nodes.size(),
+                                role.isEmpty() ? "" : ", " + role));
+        settings.vip().delegateIp().ifPresent(address -> lines.add("virtual IP: " + address));
+        settings.primaryIp().ifPresent(address -> lines.add("primary address: " + address));
+        lines.add("replication: " + replication(settings));
+        return lines;
+    }
+
+    private static String replication(WatchdogSettings settings) {
+        if (!settings.replication().managed()) {
+            return "not managed by pgwatchdog; your PostgreSQL configuration decides whether it is synchronous";
+        }
+        String waits =
+                "synchronous; each commit waits for "
+                        + count(settings.synchronousCount(), "standby");
+        return switch (settings.synchronous()) {
+            case OFF -> "asynchronous, unless you have set synchronous_standby_names yourself";
+            case ON -> waits + ", if available";
+            case STRICT -> waits + ", even if none is available";
+        };
+    }
+
+    /// The lines of the summary, without the warnings.
+    List<String> lines(List<Path> files, boolean isDryRun) {
+        List<String> changes = new ArrayList<>(otherChanges);
+        if (!files.isEmpty()) {
+            changes.addFirst(describe(files));
+        }
+        if (changes.isEmpty()) {
+            changes.add("nothing");
+        }
+        List<String> lines = new ArrayList<>();
+        lines.add(isDryRun ? "Summary of the dry run" : "Summary");
+        cluster.forEach(line -> lines.add("  " + line));
+        changes.forEach(
+                change -> lines.add((isDryRun ? "  would change: " : "  changed: ") + change));
+        return lines;
+    }
+
+    /// A drop-in directory is represented by its parent.
+    private static String describe(List<Path> files) {
+        if (files.size() == 1) {
+            return files.getFirst().toString();
+        }
+        return files.stream()
+                .map(file -> String.valueOf(file.getParent()).replaceFirst("/[^/]+\\.d$", ""))
+                .distinct()
+                .sorted()
+                .collect(Collectors.joining(", ", files.size() + " files in ", ""));
+    }
+
+    private static String count(int number, String noun) {
+        return number + " " + noun + (number == 1 ? "" : "s");
+    }
+}
