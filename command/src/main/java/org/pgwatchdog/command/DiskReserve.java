@@ -20,7 +20,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.pgwatchdog.command.files.DurableFiles;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -131,14 +130,20 @@ public record DiskReserve(Path directory) {
     private void replace(Path file, byte[] content, String permissions) throws IOException {
         Path spare = spare();
         // Until an earlier exchange is on the disk, a crash could give this file its old name back.
-        DurableFiles.sync(directory);
+        syncDirectory();
         Files.getFileAttributeView(spare, PosixFileAttributeView.class, LinkOption.NOFOLLOW_LINKS)
                 .setPermissions(PosixFilePermissions.fromString(permissions));
         overwrite(spare, content);
         if (!isOwn(file) || !exchange(spare, file)) {
             Files.move(spare, file, StandardCopyOption.ATOMIC_MOVE);
         }
-        DurableFiles.sync(directory);
+        syncDirectory();
+    }
+
+    private void syncDirectory() throws IOException {
+        try (FileChannel channel = FileChannel.open(directory, StandardOpenOption.READ)) {
+            channel.force(true);
+        }
     }
 
     /// Returns false if the file system cannot exchange names, as with NFS. Not every C library has `renameat2`.
