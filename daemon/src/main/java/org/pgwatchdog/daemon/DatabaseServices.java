@@ -23,7 +23,7 @@ import org.pgwatchdog.daemon.bridge.BridgedPool;
 import org.pgwatchdog.daemon.configuration.ClusterConfiguration;
 import org.pgwatchdog.daemon.control.ControlAnswer;
 import org.pgwatchdog.daemon.control.ControlRequest;
-import org.pgwatchdog.daemon.failover.FencedDatabases;
+import org.pgwatchdog.daemon.failover.LocalFencing;
 import org.pgwatchdog.daemon.failover.ManagedHosts;
 import org.pgwatchdog.daemon.failover.ManagedReplication;
 import org.pgwatchdog.daemon.failover.OrderJson;
@@ -62,7 +62,7 @@ final class DatabaseServices implements AutoCloseable {
     private final Node node;
     private final RecordMembers records;
     private final Optional<ManagedReplication> replication;
-    private final FencedDatabases fencing;
+    private final LocalFencing fencing;
     private final ClusterConfiguration configuration;
     private final FailoverReadiness readiness;
     private final ParameterWatch parameters;
@@ -95,7 +95,7 @@ final class DatabaseServices implements AutoCloseable {
                         .filter(_ -> settings.replication().managed())
                         .map(this::replicationOf);
         this.fencing =
-                new FencedDatabases(
+                new LocalFencing(
                         serversToFence(settings),
                         node.clock(),
                         node.core(),
@@ -274,7 +274,7 @@ final class DatabaseServices implements AutoCloseable {
         return follower;
     }
 
-    FencedDatabases fencing() {
+    LocalFencing fencing() {
         return fencing;
     }
 

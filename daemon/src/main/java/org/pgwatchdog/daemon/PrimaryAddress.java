@@ -18,7 +18,7 @@ import org.pgwatchdog.core.model.MonotonicTime;
 import org.pgwatchdog.core.model.NodeAddress;
 import org.pgwatchdog.core.model.NodeId;
 import org.pgwatchdog.daemon.drift.DriftWatch;
-import org.pgwatchdog.daemon.failover.FencedDatabases;
+import org.pgwatchdog.daemon.failover.LocalFencing;
 import org.pgwatchdog.daemon.failover.ManagedReplication;
 import org.pgwatchdog.daemon.loop.CoreAnswers;
 import org.pgwatchdog.daemon.primary.AddressKeeper;
@@ -64,7 +64,7 @@ final class PrimaryAddress {
             Supplier<WatchdogSettings> settings,
             Supplier<MonotonicTime> clock,
             Supplier<CompletableFuture<ClusterSnapshot>> snapshot,
-            FencedDatabases databases,
+            LocalFencing databases,
             ManagedReplication replication,
             AddressRequests peers,
             NoticeLog notices) {}

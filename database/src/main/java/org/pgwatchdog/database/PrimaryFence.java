@@ -34,9 +34,9 @@ public final class PrimaryFence implements AutoCloseable, Fence {
     private final BootClockTimer timer;
     private final ServerList list;
     private final Permit permit;
-    private final RoleMonitor lookout;
+    private final RoleMonitor roleMonitor;
     private final FenceThread thread;
-    private final Demotion retirement;
+    private final Demotion demotion;
     private final List<String> guardArguments;
     private final GuardProcess guard;
 
@@ -80,9 +80,9 @@ public final class PrimaryFence implements AutoCloseable, Fence {
             list.lapse();
         }
         this.permit = new Permit(timer, PermitFile.open(stateDirectory, end, now), end);
-        this.retirement = new Demotion(timer, list);
-        this.lookout = new RoleMonitor(this.servers, permit, timer, list, retirement, listener);
-        this.thread = new FenceThread(this.servers, permit, timer, lookout::hurry);
+        this.demotion = new Demotion(timer, list);
+        this.roleMonitor = new RoleMonitor(this.servers, permit, timer, list, demotion, listener);
+        this.thread = new FenceThread(this.servers, permit, timer, roleMonitor::hurry);
         this.guardArguments =
                 GuardProcess.arguments(
                         stateDirectory,
@@ -110,7 +110,7 @@ public final class PrimaryFence implements AutoCloseable, Fence {
         try {
             PrimaryFence fence = new PrimaryFence(servers, stateDirectory, listener);
             fence.thread.start();
-            fence.lookout.start();
+            fence.roleMonitor.start();
             return fence;
         } catch (IOException e) {
             throw new UncheckedIOException(e);
@@ -177,7 +177,7 @@ public final class PrimaryFence implements AutoCloseable, Fence {
         }
         if (changed) {
             timer.wake();
-            lookout.hurry();
+            roleMonitor.hurry();
         }
     }
 
@@ -194,7 +194,7 @@ public final class PrimaryFence implements AutoCloseable, Fence {
             return new Outcome.Failed("backend " + backend + " is not on this host");
         }
         synchronized (server.get()) {
-            return retirement.replace(server.get(), orderly);
+            return demotion.replace(server.get(), orderly);
         }
     }
 
@@ -230,7 +230,7 @@ public final class PrimaryFence implements AutoCloseable, Fence {
         synchronized (server.get()) {
             Optional<String> failure =
                     new Promotion(server.get()).promote(wasReplaced(server.get().data()));
-            lookout.hurry();
+            roleMonitor.hurry();
             return failure;
         }
     }
@@ -283,7 +283,7 @@ public final class PrimaryFence implements AutoCloseable, Fence {
     /// [#permitAlways] first. A suspended primary is then resumed before this method returns.
     @Override
     public void close() {
-        lookout.end();
+        roleMonitor.end();
         if (thread.end()) {
             Processes processes = new Processes();
             boolean permitted = permit.isValid();

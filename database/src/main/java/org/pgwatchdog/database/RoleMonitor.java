@@ -37,7 +37,7 @@ final class RoleMonitor {
     private final BootClockTimer timer;
     private final PrimaryFence.Listener listener;
     private final ServerList list;
-    private final Demotion retirement;
+    private final Demotion demotion;
     private final SortedMap<Integer, WalPosition> heldBack = new TreeMap<>();
 
     /// The timeline that each server had when it was first seen to be held back.
@@ -50,24 +50,24 @@ final class RoleMonitor {
     private final Set<Integer> troubled = new HashSet<>();
     private boolean permitted = true;
     private int lapses;
-    private final Thread thread = new Thread(this::run, "primary-lookout");
+    private final Thread thread = new Thread(this::run, "primary-roles");
     private volatile boolean closed;
 
     /// @param timer wakes the thread that suspends
     /// @param list gets the servers that run as primaries
-    /// @param retirement ends suspended servers that somebody wants to stop
+    /// @param demotion ends suspended servers that somebody wants to stop
     RoleMonitor(
             List<FencedServer> servers,
             Permit permit,
             BootClockTimer timer,
             ServerList list,
-            Demotion retirement,
+            Demotion demotion,
             PrimaryFence.Listener listener) {
         this.servers = List.copyOf(servers);
         this.permit = permit;
         this.timer = timer;
         this.list = list;
-        this.retirement = retirement;
+        this.demotion = demotion;
         this.listener = listener;
         thread.setDaemon(true);
     }
@@ -239,7 +239,7 @@ final class RoleMonitor {
                     server.backend(),
                     server.data().path());
             server.ban(primary);
-            Task.run("primary-stop", () -> retirement.stop(server, primary));
+            Task.run("primary-stop", () -> demotion.stop(server, primary));
         }
     }
 

@@ -33,9 +33,9 @@ class ShutdownTest {
             streamingStandby(servers, 1);
             servers.sql(0, WRITE);
             Postmaster command = hangingCommand(servers);
-            Demotion retirement = new Demotion(alarm, ServerList.open(servers.home()));
+            Demotion demotion = new Demotion(alarm, ServerList.open(servers.home()));
 
-            Outcome outcome = retirement.replace(new FencedServer(0, servers.data(0)), true);
+            Outcome outcome = demotion.replace(new FencedServer(0, servers.data(0)), true);
 
             assertThat(outcome).isEqualTo(new Outcome.RunsAsStandby());
             until(() -> !ProcessStat.isAlive(command));

@@ -30,7 +30,7 @@ final class BlockedPort {
     /// How long commits wait for the failover. With the settings of `setup`, a health check fails within 16 s.
     private static final Duration PATIENCE = Duration.ofSeconds(40);
 
-    private final Databases databases;
+    private final ClusterServers databases;
     private final int primary;
     private final List<Integer> others;
 
@@ -42,7 +42,7 @@ final class BlockedPort {
     /// When this has expired, the next loss of the standbys is a new incident.
     private TimeLimit incident = new TimeLimit(Duration.ZERO);
 
-    BlockedPort(Databases databases, int primary, Set<Integer> backends) {
+    BlockedPort(ClusterServers databases, int primary, Set<Integer> backends) {
         this.databases = databases;
         this.primary = primary;
         this.others = backends.stream().filter(id -> id != primary).toList();

@@ -50,7 +50,7 @@ final class Checkpoints {
     /// @param always whether to do so even then
     void switchWal(boolean always) throws SessionException {
         try (Sql sql = new Sql(logins, directory.isPresent())) {
-            sql.ask(always ? "SELECT pg_switch_wal()" : SWITCH_WAL, Database.WRITE);
+            sql.ask(always ? "SELECT pg_switch_wal()" : SWITCH_WAL, ManagedServer.WRITE);
         }
     }
 

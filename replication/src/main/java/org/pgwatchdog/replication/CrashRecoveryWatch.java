@@ -34,9 +34,9 @@ final class CrashRecoveryWatch implements AutoCloseable {
     /// How long a decision waits for the reports of the recovering server and of detached backends.
     private static final Duration GRACE = Duration.ofMillis(100);
 
-    private final Database database;
+    private final ManagedServer database;
     private final LocalServer server;
-    private final Databases databases;
+    private final ClusterServers databases;
     private final Cluster cluster;
     private final Supplier<Duration> timeout;
     private final int backend;
@@ -48,7 +48,10 @@ final class CrashRecoveryWatch implements AutoCloseable {
 
     /// @param database a server of this host
     CrashRecoveryWatch(
-            Database database, Databases databases, Cluster cluster, Supplier<Duration> timeout) {
+            ManagedServer database,
+            ClusterServers databases,
+            Cluster cluster,
+            Supplier<Duration> timeout) {
         this.database = database;
         this.server = database.installed().orElseThrow();
         this.databases = databases;

@@ -20,8 +20,8 @@ import org.pgwatchdog.replication.rules.Trouble;
 ///
 /// @param forced whether the operator accepts the loss of commits that only this server has
 record DiscardPrecautions(
-        Database database,
-        Databases databases,
+        ManagedServer database,
+        ClusterServers databases,
         Cluster cluster,
         StandbyActions.Basis basis,
         boolean forced) {

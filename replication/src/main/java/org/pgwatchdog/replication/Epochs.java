@@ -9,7 +9,7 @@ import org.pgwatchdog.replication.rules.ClusterRecord;
 import org.pgwatchdog.replication.rules.Report;
 
 /// Enforces the [Epoch] of the cluster record on one node. Blocks, with a limit. Thread-safe.
-record Epochs(Databases databases) {
+record Epochs(ClusterServers databases) {
     /// Refuses a command from an earlier epoch. This node's own copy can contain a choice that a majority never stored, so a refusal
     /// is confirmed by a write.
     void requireNotOutdated(Terms terms) throws StepFailure {

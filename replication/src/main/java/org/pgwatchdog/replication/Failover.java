@@ -41,7 +41,7 @@ final class Failover {
     /// How long the leader waits for the reply of a node that answers no beacon.
     private static final Duration SILENCE = Duration.ofSeconds(2);
 
-    private final Databases databases;
+    private final ClusterServers databases;
     private final Cluster cluster;
     private final FailoverTurns turns;
     private final Succession.Wish wish;
@@ -71,7 +71,7 @@ final class Failover {
     Failover(
             ReplicationPlan plan,
             FailoverLimits limits,
-            Databases databases,
+            ClusterServers databases,
             Cluster cluster,
             FailoverTurns turns,
             Succession.Wish wish,
@@ -343,7 +343,7 @@ final class Failover {
                                         && one.receiver().isCutOff())
                         .map(Report::backend)
                         .toList();
-        Databases.awaitAll(
+        ClusterServers.awaitAll(
                         databases.postAll(
                                 Order.Kind.CUT_OFF, others, -1, new Terms(epoch, 0, true)),
                         Order.Kind.LOOK.limit())

@@ -9,11 +9,11 @@ import org.pgwatchdog.session.SessionException;
 
 /// The part of PostgreSQL's slot synchronization that depends on a server's role. It applies to a server of this host with
 /// PostgreSQL 17 or later, on which the operator has set `sync_replication_slots`. Blocks, with a limit.
-record FailoverSlots(Database database) {
+record FailoverSlots(ManagedServer database) {
     /// A value of `synchronized_standby_slots` that names any other slot is the operator's.
     private static final Pattern OURS = Pattern.compile("(pgwatchdog_[0-9]+|[, ])*");
 
-    /// Sets `synchronized_standby_slots`. Call it within [Database#change].
+    /// Sets `synchronized_standby_slots`. Call it within [ManagedServer#change].
     ///
     /// @param wanted empty for a standby, because some releases of PostgreSQL 17 reject the names of slots that do not exist
     void waitFor(Report own, String wanted) throws StepFailure, IOException, SessionException {
@@ -35,6 +35,8 @@ record FailoverSlots(Database database) {
     /// Drops an unused slot of a standby, so that PostgreSQL can replace it by a copy of the primary's.
     void drop(String name) throws SessionException {
         database.sql()
-                .ask("SELECT pg_drop_replication_slot(" + Sql.literal(name) + ")", Database.WRITE);
+                .ask(
+                        "SELECT pg_drop_replication_slot(" + Sql.literal(name) + ")",
+                        ManagedServer.WRITE);
     }
 }

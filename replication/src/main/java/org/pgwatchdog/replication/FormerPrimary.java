@@ -21,14 +21,14 @@ final class FormerPrimary {
 
     private static final Duration REPORT_AGE = Duration.ofSeconds(3);
 
-    private final Database primary;
-    private final Databases databases;
+    private final ManagedServer primary;
+    private final ClusterServers databases;
     private final Cluster cluster;
     private Set<Integer> replaced = Set.of();
     private long version = -1;
     private TimeLimit patience = new TimeLimit(Duration.ZERO);
 
-    FormerPrimary(Database primary, Databases databases, Cluster cluster) {
+    FormerPrimary(ManagedServer primary, ClusterServers databases, Cluster cluster) {
         this.primary = primary;
         this.databases = databases;
         this.cluster = cluster;
@@ -70,7 +70,7 @@ final class FormerPrimary {
                         .filter(databases.limits()::isEligible)
                         .filter(id -> !cluster.leads() || cluster.isHostAlive(id))
                         .toList();
-        var _ = Databases.awaitAll(databases.postAll(Order.Kind.LOOK, expected, -1), ANSWER);
+        var _ = ClusterServers.awaitAll(databases.postAll(Order.Kind.LOOK, expected, -1), ANSWER);
         return expected.stream()
                 .flatMap(id -> databases.recent(id, REPORT_AGE).stream())
                 .anyMatch(former -> isStandby(former) && primary.report().hasAllOf(former));

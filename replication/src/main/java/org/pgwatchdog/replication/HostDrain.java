@@ -43,12 +43,12 @@ final class HostDrain {
     /// Runs on the host that shuts down. The primary comes last, so that no standby of this host succeeds it.
     ///
     /// @param leader executes a command on the leader
-    Reply request(Order request, List<Database> local, Function<Order, Reply> leader) {
+    Reply request(Order request, List<ManagedServer> local, Function<Order, Reply> leader) {
         int primary = cluster.view().primary();
-        List<Database> ordered = new ArrayList<>(local);
+        List<ManagedServer> ordered = new ArrayList<>(local);
         ordered.sort(Comparator.comparing(one -> one.member().backend() == primary));
         List<String> results = new ArrayList<>();
-        for (Database database : ordered) {
+        for (ManagedServer database : ordered) {
             int backend = database.member().backend();
             database.setLeaving(true);
             Reply reply =

@@ -74,7 +74,7 @@ record PhysicalSlots(Sql sql) implements SlotSession {
                 "SELECT pg_create_physical_replication_slot(name, true) FROM unnest(ARRAY["
                         + names.stream().map(Sql::literal).collect(Collectors.joining(", "))
                         + "]::name[]) name WHERE name NOT IN (SELECT slot_name FROM pg_replication_slots)",
-                Database.WRITE);
+                ManagedServer.WRITE);
     }
 
     @Override
@@ -102,7 +102,7 @@ record PhysicalSlots(Sql sql) implements SlotSession {
             case DROP -> call(DROP, name, unused);
             case EVICT ->
                     Polling.until(
-                            Database.WRITE,
+                            ManagedServer.WRITE,
                             () -> {
                                 // A sender with a full socket needs a second signal.
                                 boolean _ =
@@ -116,6 +116,6 @@ record PhysicalSlots(Sql sql) implements SlotSession {
         String query =
                 "SELECT %s FROM pg_replication_slots s WHERE slot_type = 'physical' AND slot_name = %s AND %s"
                         .formatted(functions, Sql.literal(name), condition);
-        return !sql.ask(query, Database.WRITE).isEmpty();
+        return !sql.ask(query, ManagedServer.WRITE).isEmpty();
     }
 }

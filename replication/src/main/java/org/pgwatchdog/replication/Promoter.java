@@ -38,7 +38,7 @@ final class Promoter {
 
     private final ReplicationPlan plan;
     private final FailoverLimits limits;
-    private final Database database;
+    private final ManagedServer database;
 
     private final ServerSession session;
     private final int backend;
@@ -48,7 +48,7 @@ final class Promoter {
     /// Whether the server was restarted because its `restore_command` hung, and has not streamed since.
     private volatile boolean archiveHangs;
 
-    Promoter(ReplicationPlan plan, FailoverLimits limits, Database database) {
+    Promoter(ReplicationPlan plan, FailoverLimits limits, ManagedServer database) {
         this.limits = limits;
         this.plan = plan;
         this.database = database;
@@ -103,7 +103,7 @@ final class Promoter {
     ///
     /// @param highestTimeline the highest number that another server is known to have used
     /// @param lastCheck runs immediately before the promotion
-    void promote(int highestTimeline, Terms terms, Database.Change lastCheck)
+    void promote(int highestTimeline, Terms terms, ManagedServer.Change lastCheck)
             throws StepFailure, IOException, SessionException {
         Report before = database.report();
         if (before.is(Report.State.STARTING)
@@ -163,7 +163,7 @@ final class Promoter {
     }
 
     /// A former primary that accepts no connections has all WAL that there is, so it needs no preparation.
-    private void promoteWithoutSql(Report before, Terms terms, Database.Change lastCheck)
+    private void promoteWithoutSql(Report before, Terms terms, ManagedServer.Change lastCheck)
             throws StepFailure, IOException, SessionException {
         if (!database.server().acceptsPromotion()) {
             throw StepFailure.of("backend " + backend + " is still in crash recovery");

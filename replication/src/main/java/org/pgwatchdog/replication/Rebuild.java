@@ -31,9 +31,9 @@ final class Rebuild {
     private static final Duration PRIMARY_WAIT_AFTER_START = Duration.ofSeconds(30);
 
     private final ReplicationPlan plan;
-    private final StandbyActions repairs;
-    private final Database database;
-    private final Databases databases;
+    private final StandbyActions actions;
+    private final ManagedServer database;
+    private final ClusterServers databases;
     private final Cluster cluster;
     private final int backend;
 
@@ -43,12 +43,12 @@ final class Rebuild {
 
     Rebuild(
             ReplicationPlan plan,
-            StandbyActions repairs,
-            Database database,
-            Databases databases,
+            StandbyActions actions,
+            ManagedServer database,
+            ClusterServers databases,
             Cluster cluster) {
         this.plan = plan;
-        this.repairs = repairs;
+        this.actions = actions;
         this.database = database;
         this.databases = databases;
         this.cluster = cluster;
@@ -68,7 +68,7 @@ final class Rebuild {
         if (request.method() != RebuildMethod.COPY && !server.rebuild().isDiscarded()) {
             precautions.checkRunning(plan.names());
         }
-        Upstream upstream = repairs.admitted(basis);
+        Upstream upstream = actions.admitted(basis);
         boolean restores = request.method().usesCommand();
         if (!restores) {
             Reply _ = databases.send(Order.checkpoint(primary)).orThrow();
@@ -83,7 +83,7 @@ final class Rebuild {
                                 StepFailure.of(
                                         "the server was not rebuilt, because a failover has begun"));
                     }
-                    repairs.tell(
+                    actions.tell(
                             false,
                             restores
                                     ? "is being rebuilt by replication_rebuild_command"
@@ -95,7 +95,7 @@ final class Rebuild {
     /// Completes the rebuild that an earlier process has begun.
     void resume() throws StepFailure {
         ServerControl server = database.server();
-        repairs.tell(false, "was being rebuilt when pgwatchdog ended: resuming");
+        actions.tell(false, "was being rebuilt when pgwatchdog ended: resuming");
         var supervision = new Supervision(server, Optional.empty(), PRIMARY_WAIT_AFTER_START);
         rebuild(server, () -> server.rebuild().resume(supervision));
     }
@@ -118,7 +118,7 @@ final class Rebuild {
                     wasRunning && server.data().role() == DataDirectory.Role.STANDBY);
             database.repair(() -> {
                 Optional<Path> old = work.run();
-                repairs.tell(
+                actions.tell(
                         false,
                         "has been rebuilt" + (old.isPresent() ? describeOldFiles(old.get()) : ""));
             });
@@ -126,11 +126,11 @@ final class Rebuild {
             throw StepFailure.of(e);
         } catch (IOException e) {
             if (wasRunning && !server.isHalfReplaced() && !server.rebuild().isDiscarded()) {
-                repairs.startAfterFailure();
+                actions.startAfterFailure();
             }
             throw e.getCause() instanceof StepFailure refusal ? refusal : failure(server, e);
         }
-        repairs.start(false);
+        actions.start(false);
     }
 
     private static String describeOldFiles(Path old) throws IOException {
@@ -195,7 +195,7 @@ final class Rebuild {
 
         @Override
         public void discarded(Optional<DivergedWal> saved) {
-            repairs.tell(
+            actions.tell(
                     true,
                     "has discarded its old database"
                             + saved.map(wal ->

@@ -12,7 +12,7 @@ import org.pgwatchdog.replication.rules.Rollback;
 
 /// Makes the cluster record the authority on which server is the primary (docs/development/invariants.md). A server that has become a
 /// primary outside a failover either enters the record, or is terminated and compared with the others as a standby.
-record RecordedPrimary(Databases databases, Cluster cluster) implements RecordAuthority {
+record RecordedPrimary(ClusterServers databases, Cluster cluster) implements RecordAuthority {
     /// How long a suspended primary waits for a record that cannot be read.
     private static final Duration RECORD_MAX = Duration.ofSeconds(10);
 

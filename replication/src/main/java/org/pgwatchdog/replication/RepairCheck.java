@@ -10,7 +10,7 @@ import org.pgwatchdog.replication.rules.WalHistory;
 
 /// Checks that the primary has every commit that a server may have confirmed, before that server is rewound or replaced
 /// automatically. It does not rely on the failover's comparison or on this node's copy of the record. Blocks.
-record RepairCheck(Database database, Databases databases, Cluster cluster) {
+record RepairCheck(ManagedServer database, ClusterServers databases, Cluster cluster) {
     /// Fails if the server must be left as it is.
     void requireNoLoss(StandbyActions.Basis basis) throws StepFailure {
         RecordStore records = databases.records();

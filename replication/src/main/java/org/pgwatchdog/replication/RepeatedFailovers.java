@@ -13,9 +13,9 @@ final class RepeatedFailovers {
     private final FailoverPace pace = new FailoverPace();
     private final long started = Scheduler.now();
     private final ReplicationPlan plan;
-    private final Databases databases;
+    private final ClusterServers databases;
 
-    RepeatedFailovers(ReplicationPlan plan, Databases databases) {
+    RepeatedFailovers(ReplicationPlan plan, ClusterServers databases) {
         this.plan = plan;
         this.databases = databases;
     }

@@ -69,7 +69,7 @@ public final class Replication implements AutoCloseable {
     private final ReplicationPlan plan;
     private final FailoverLimits limits;
     private final Cluster cluster;
-    private final Databases databases;
+    private final ClusterServers databases;
     private final RecordedPrimary authority;
     private final SwitchoverProgress progress;
     private final HostDrain drain;
@@ -126,7 +126,7 @@ public final class Replication implements AutoCloseable {
         this.plan = plan;
         this.cluster = cluster;
         this.limits = limits;
-        this.databases = new Databases(plan, limits, servers, connector, cluster);
+        this.databases = new ClusterServers(plan, limits, servers, connector, cluster);
         this.authority = new RecordedPrimary(databases, cluster);
         this.progress = new SwitchoverProgress(cluster);
         this.drain = new HostDrain(cluster, switching::get, progress);
@@ -207,7 +207,7 @@ public final class Replication implements AutoCloseable {
     /// The one of these standbys that has the highest LSN; negative if none answers at once. This is only a preference:
     /// [Succession] compares the timelines.
     public int furthest(List<Integer> standbys) {
-        return Databases.awaitAll(databases.postAll(Order.Kind.LOOK, standbys, -1), STATUS)
+        return ClusterServers.awaitAll(databases.postAll(Order.Kind.LOOK, standbys, -1), STATUS)
                 .values()
                 .stream()
                 .map(Reply::report)
@@ -454,7 +454,7 @@ public final class Replication implements AutoCloseable {
         long elsewhere = record.standbys().stream().filter(id -> !databases.isHere(id)).count();
         boolean allCommitsWait =
                 databases.local().stream()
-                        .map(Database::lastReport)
+                        .map(ManagedServer::lastReport)
                         .allMatch(own ->
                                 own.backend() >= 0
                                         && !own.is(Report.State.STARTING)

@@ -18,7 +18,7 @@ import org.pgwatchdog.replication.rules.WalHistory;
 import org.pgwatchdog.session.SessionException;
 
 /// The nodes' part of a [RollingRestart]. Blocks, with a limit.
-record Restarts(Databases databases, Cluster cluster) {
+record Restarts(ClusterServers databases, Cluster cluster) {
     /// How long a primary that has completed its start may take to accept writes, and the cluster to use it again.
     private static final Duration RETURN = Duration.ofSeconds(60);
 
@@ -31,7 +31,7 @@ record Restarts(Databases databases, Cluster cluster) {
             """;
 
     /// Answers [Order.Kind#SETTINGS].
-    static Reply settings(Database database, Sql sql) throws StepFailure, SessionException {
+    static Reply settings(ManagedServer database, Sql sql) throws StepFailure, SessionException {
         Report report = database.freshReport();
         Map<String, String> values = new TreeMap<>();
         List<String> changes = new ArrayList<>();
@@ -78,7 +78,7 @@ record Restarts(Databases databases, Cluster cluster) {
     }
 
     /// The files may have been edited by hand, or a slot may have been created since `database set` checked them.
-    private static void requireStartable(Database database) throws StepFailure {
+    private static void requireStartable(ManagedServer database) throws StepFailure {
         Optional<String> error = database.installedServer().startupError();
         if (error.isPresent()) {
             throw StepFailure.of("PostgreSQL would not start again: " + error.get());
@@ -88,7 +88,7 @@ record Restarts(Databases databases, Cluster cluster) {
     /// Restarts a server of this host.
     ///
     /// @param asPrimary whether the sender expects it to be the primary
-    Reply here(Database database, StandbySupervisor supervisor, boolean asPrimary) {
+    Reply here(ManagedServer database, StandbySupervisor supervisor, boolean asPrimary) {
         int backend = database.member().backend();
         try {
             boolean isPrimary = database.report().is(Report.State.PRIMARY);
@@ -109,7 +109,7 @@ record Restarts(Databases databases, Cluster cluster) {
         return Reply.of(database.report());
     }
 
-    private static Reply restartPrimary(Database database) {
+    private static Reply restartPrimary(ManagedServer database) {
         int backend = database.member().backend();
         try {
             database.change(() -> database.installedServer().restartAsPrimary());
@@ -125,7 +125,7 @@ record Restarts(Databases databases, Cluster cluster) {
         }
     }
 
-    private void restartStandby(Database database, StandbySupervisor supervisor)
+    private void restartStandby(ManagedServer database, StandbySupervisor supervisor)
             throws StepFailure {
         int backend = database.member().backend();
         long failoverOrders = database.failoverOrders();

@@ -12,16 +12,16 @@ import org.pgwatchdog.replication.rules.Trouble;
 
 /// Rewinds a server that has diverged from the primary. One thread.
 final class RewindRepair {
-    private final StandbyActions repairs;
-    private final Database database;
-    private final Databases databases;
+    private final StandbyActions actions;
+    private final ManagedServer database;
+    private final ClusterServers databases;
     private final int backend;
 
     /// The primary's timeline if the last attempt found nothing to rewind, otherwise zero.
     private long foundNothingOn;
 
-    RewindRepair(StandbyActions repairs, Database database, Databases databases) {
-        this.repairs = repairs;
+    RewindRepair(StandbyActions actions, ManagedServer database, ClusterServers databases) {
+        this.actions = actions;
         this.database = database;
         this.databases = databases;
         this.backend = database.member().backend();
@@ -29,7 +29,7 @@ final class RewindRepair {
 
     void rewind(Basis basis) throws StepFailure {
         int primary = basis.primary().backend();
-        Upstream upstream = repairs.admitted(basis);
+        Upstream upstream = actions.admitted(basis);
         Upstream source =
                 new Upstream(
                         upstream.conninfo()
@@ -39,10 +39,10 @@ final class RewindRepair {
                         "",
                         upstream.password());
         Reply _ = databases.send(Order.checkpoint(primary)).orThrow();
-        repairs.unlessOutdated(
+        actions.unlessOutdated(
                 basis,
                 () -> {
-                    repairs.tell(
+                    actions.tell(
                             true,
                             "has writes that backend "
                                     + primary
@@ -52,12 +52,12 @@ final class RewindRepair {
                         database.repair(() -> stopAndRewind(basis, source, upstream));
                     } catch (StepFailure e) {
                         if (!database.server().hasPendingRewind()) {
-                            repairs.startAfterFailure();
+                            actions.startAfterFailure();
                         }
                         throw e;
                     }
-                    repairs.start(false);
-                    repairs.tell(false, "is rewound");
+                    actions.start(false);
+                    actions.tell(false, "is rewound");
                 });
     }
 
@@ -69,8 +69,8 @@ final class RewindRepair {
             try {
                 if (server.rewinder().resume(password)) {
                     database.promotion().clear();
-                    repairs.start(false);
-                    repairs.tell(false, "is rewound");
+                    actions.start(false);
+                    actions.tell(false, "is rewound");
                 }
             } catch (IOException e) {
                 reportIfUnusable(server, e);
@@ -81,7 +81,7 @@ final class RewindRepair {
 
     private void reportIfUnusable(ServerControl server, IOException e) {
         if (server.isHalfRewound() && !server.hasPendingRewind()) {
-            repairs.tell(true, "is unusable: " + e.getMessage());
+            actions.tell(true, "is unusable: " + e.getMessage());
         }
     }
 
@@ -95,11 +95,11 @@ final class RewindRepair {
                     rewinder.prepare(source, basis.primary().timeline(), basis.history().ends())
                             .orElseThrow(() -> nothingToRewind(basis));
             foundNothingOn = 0;
-            if (!repairs.isStillPrimary(basis)) {
+            if (!actions.isStillPrimary(basis)) {
                 throw StepFailure.of(
                         "the server was not rewound, because the primary no longer answers");
             }
-            repairs.tell(true, describe(kept));
+            actions.tell(true, describe(kept));
             rewinder.execute(kept, source, upstream);
         } catch (ProgramContinues e) {
             throw e;
@@ -123,7 +123,7 @@ final class RewindRepair {
         boolean again = foundNothingOn == basis.primary().timeline();
         foundNothingOn = basis.primary().timeline();
         String cause = "the server seems to have diverged, but pg_rewind finds nothing to rewind";
-        return again && repairs.isStillPrimary(basis)
+        return again && actions.isStillPrimary(basis)
                 ? new StepFailure(Trouble.needsCopy(Trouble.Code.REWIND_REFUSED, backend, cause))
                 : StepFailure.of(cause);
     }
@@ -138,7 +138,7 @@ final class RewindRepair {
         String remedy = refusal.remedy().isEmpty() ? "" : refusal.remedy() + "; ";
         String copy = "rebuild the server from a base backup: pgwatchdog database copy " + backend;
         // No refusal is final if the primary has changed or the server was started meanwhile.
-        if (refusal.isPermanent() && repairs.isStillPrimary(basis) && !database.server().runs()) {
+        if (refusal.isPermanent() && actions.isStillPrimary(basis) && !database.server().runs()) {
             return new StepFailure(
                     Trouble.Code.REWIND_REFUSED,
                     "the server has writes that the primary never received, and is left as it is: "

@@ -36,7 +36,7 @@ public final class ServerConfigurator implements ConfiguredServer {
 
     /// Keeps a write apart from starts, rewinds and base backups, which also change the files.
     interface Exclusion {
-        void run(Database.Change write) throws StepFailure, IOException, SessionException;
+        void run(ManagedServer.Change write) throws StepFailure, IOException, SessionException;
     }
 
     /// Nothing was written, because another step is changing the server.
@@ -70,7 +70,7 @@ public final class ServerConfigurator implements ConfiguredServer {
     }
 
     public ServerConfigurator(int backend, LocalServer server, ClusterLogins logins) {
-        this(backend, server, logins, Database.Change::make);
+        this(backend, server, logins, ManagedServer.Change::make);
     }
 
     ServerConfigurator(int backend, LocalServer server, ClusterLogins logins, Exclusion exclusion) {
@@ -166,7 +166,7 @@ public final class ServerConfigurator implements ConfiguredServer {
         }
     }
 
-    private void exclusively(Database.Change write) throws IOException {
+    private void exclusively(ManagedServer.Change write) throws IOException {
         var begun = new AtomicBoolean();
         var time = new TimeLimit(RELOAD);
         while (!begun.get()) {

@@ -52,7 +52,7 @@ public final class ServerReadiness {
                     .formatted(HbaView.FIRST_ERROR);
 
     private final ReplicationPlan plan;
-    private final Database database;
+    private final ManagedServer database;
     private final LocalServer server;
     private final Source session;
     private final int backend;
@@ -71,7 +71,7 @@ public final class ServerReadiness {
     public record Clients(
             List<String> checkRoles, List<InetAddress> addresses, boolean tls, boolean verifies) {}
 
-    ServerReadiness(ReplicationPlan plan, Database database) {
+    ServerReadiness(ReplicationPlan plan, ManagedServer database) {
         this.plan = plan;
         this.database = database;
         this.server = database.installed().orElseThrow();

@@ -34,8 +34,8 @@ final class SlotKeeper {
     private static final Duration IDLE = Duration.ofSeconds(30);
 
     private final ManagedSlots managed;
-    private final Database database;
-    private final Databases databases;
+    private final ManagedServer database;
+    private final ClusterServers databases;
     private final Cluster cluster;
     private final Supplier<WalDisk> disk;
     private final int backend;
@@ -48,8 +48,8 @@ final class SlotKeeper {
 
     SlotKeeper(
             ManagedSlots managed,
-            Database database,
-            Databases databases,
+            ManagedServer database,
+            ClusterServers databases,
             Cluster cluster,
             Supplier<WalDisk> disk) {
         this.managed = managed;

@@ -26,15 +26,15 @@ final class SlotKeepers implements AutoCloseable {
     private final List<PeriodicWatch> watches = new ArrayList<>();
 
     /// The servers of other hosts. A failover does not use these sessions, so it never waits for a login that hangs here.
-    private final List<Database> remote = new ArrayList<>();
+    private final List<ManagedServer> remote = new ArrayList<>();
 
     private volatile int tidiedAtClose = -1;
     private volatile UnaryOperator<WalDisk> measurement = UnaryOperator.identity();
 
-    SlotKeepers(ReplicationPlan plan, Databases databases, Cluster cluster) {
+    SlotKeepers(ReplicationPlan plan, ClusterServers databases, Cluster cluster) {
         this.managed = new ManagedSlots(plan.slots(), plan.slotPolicy());
         this.cluster = cluster;
-        for (Database database : databases.local()) {
+        for (ManagedServer database : databases.local()) {
             SlotKeeper keeper = add(database, databases);
             watches.add(
                     new PeriodicWatch(
@@ -43,7 +43,7 @@ final class SlotKeepers implements AutoCloseable {
         for (ReplicationPlan.Member member : plan.members()) {
             if (!databases.isHere(member.backend())) {
                 remote.add(
-                        new Database(
+                        new ManagedServer(
                                 plan,
                                 databases.limits(),
                                 member,
@@ -55,7 +55,7 @@ final class SlotKeepers implements AutoCloseable {
         watches.add(new PeriodicWatch("slots-remote", this::maintainRemote, REMOTE));
     }
 
-    private SlotKeeper add(Database database, Databases databases) {
+    private SlotKeeper add(ManagedServer database, ClusterServers databases) {
         var keeper =
                 new SlotKeeper(
                         managed,
@@ -67,7 +67,7 @@ final class SlotKeepers implements AutoCloseable {
         return keeper;
     }
 
-    private static WalDisk diskOf(Database database) {
+    private static WalDisk diskOf(ManagedServer database) {
         long size =
                 database.installed()
                         .map(server ->
@@ -98,7 +98,7 @@ final class SlotKeepers implements AutoCloseable {
 
     /// The leader also advances the copies on a standby whose node is stopped. They would otherwise fill its disk.
     private void maintainRemote() {
-        for (Database database : cluster.leads() ? remote : List.<Database>of()) {
+        for (ManagedServer database : cluster.leads() ? remote : List.<ManagedServer>of()) {
             int backend = database.member().backend();
             if (!cluster.hasDaemon(backend)) {
                 maintain(backend, Action.values());
@@ -120,6 +120,6 @@ final class SlotKeepers implements AutoCloseable {
     public void close() {
         watches.forEach(PeriodicWatch::close);
         maintain(tidiedAtClose, Action.DROP, Action.RECREATE);
-        remote.forEach(Database::close);
+        remote.forEach(ManagedServer::close);
     }
 }

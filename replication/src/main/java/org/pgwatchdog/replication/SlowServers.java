@@ -27,7 +27,7 @@ public final class SlowServers {
     private static final Duration INCIDENT = Duration.ofSeconds(40);
 
     private final ReplicationPlan plan;
-    private final Databases databases;
+    private final ClusterServers databases;
     private final Cluster cluster;
     private TimeLimit incident = new TimeLimit(Duration.ZERO);
     private TimeLimit overruling = new TimeLimit(Duration.ZERO);
@@ -35,7 +35,7 @@ public final class SlowServers {
     /// The primary whose replacement the last review has approved; negative if there is none.
     private int approved = -1;
 
-    SlowServers(ReplicationPlan plan, Databases databases, Cluster cluster) {
+    SlowServers(ReplicationPlan plan, ClusterServers databases, Cluster cluster) {
         this.plan = plan;
         this.databases = databases;
         this.cluster = cluster;
@@ -124,7 +124,7 @@ public final class SlowServers {
     private List<Reply> tryPortFromOthers(int primary) {
         List<Integer> others = plan.backends().stream().filter(id -> id != primary).toList();
         var pending = databases.postAll(Order.Kind.TRY_PORT, others, primary);
-        return Databases.awaitAll(pending, Order.Kind.TRY_PORT.limit()).values().stream()
+        return ClusterServers.awaitAll(pending, Order.Kind.TRY_PORT.limit()).values().stream()
                 .filter(Reply::succeeded)
                 .toList();
     }

@@ -192,10 +192,10 @@ final class SqlSession implements ServerSession {
     public void setUpstream(Upstream upstream) throws SessionException {
         sql.ask(
                 "ALTER SYSTEM SET primary_slot_name = " + Sql.literal(upstream.slot()),
-                Database.WRITE);
+                ManagedServer.WRITE);
         sql.ask(
                 "ALTER SYSTEM SET primary_conninfo = " + Sql.literal(upstream.conninfo()),
-                Database.WRITE);
+                ManagedServer.WRITE);
         sql.ask("SELECT pg_reload_conf()");
     }
 
@@ -213,7 +213,7 @@ final class SqlSession implements ServerSession {
 
     @Override
     public void promote() throws SessionException {
-        sql.ask("SELECT pg_promote(false)", Database.WRITE);
+        sql.ask("SELECT pg_promote(false)", ManagedServer.WRITE);
     }
 
     @Override

@@ -24,8 +24,8 @@ final class StandbyActions {
     private static final String DETACHED = "is detached until it follows the primary";
 
     private final ReplicationPlan plan;
-    private final Database database;
-    private final Databases databases;
+    private final ManagedServer database;
+    private final ClusterServers databases;
     private final Cluster cluster;
     private final int backend;
     private final Rebuild rebuild;
@@ -41,10 +41,14 @@ final class StandbyActions {
     /// What a step was decided on.
     ///
     /// @param history the WAL of the primary
-    /// @param failoverOrders [Database#failoverOrders] before both reports
+    /// @param failoverOrders [ManagedServer#failoverOrders] before both reports
     record Basis(Report own, Report primary, WalHistory history, long failoverOrders) {}
 
-    StandbyActions(ReplicationPlan plan, Database database, Databases databases, Cluster cluster) {
+    StandbyActions(
+            ReplicationPlan plan,
+            ManagedServer database,
+            ClusterServers databases,
+            Cluster cluster) {
         this.plan = plan;
         this.database = database;
         this.databases = databases;
@@ -241,7 +245,7 @@ final class StandbyActions {
     }
 
     /// A failover that has begun meanwhile has other plans for the database.
-    void unlessOutdated(Basis basis, Database.Change change) throws StepFailure {
+    void unlessOutdated(Basis basis, ManagedServer.Change change) throws StepFailure {
         database.change(() -> {
             if (database.failoverOrders() == basis.failoverOrders()) {
                 change.make();

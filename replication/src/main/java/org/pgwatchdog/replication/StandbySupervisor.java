@@ -39,14 +39,14 @@ final class StandbySupervisor implements AutoCloseable {
     private static final String NOT_BEGUN =
             "no base backup was taken, because no primary answers or the cluster has no quorum; see pgwatchdog status";
 
-    private final Database database;
-    private final Databases databases;
+    private final ManagedServer database;
+    private final ClusterServers databases;
     private final Cluster cluster;
     private final int backend;
     private final boolean eligible;
     private final List<Integer> others;
     private final Upkeep upkeep;
-    private final StandbyActions repairs;
+    private final StandbyActions actions;
     private final Optional<ArchiveBacklog> backlog;
     private final Optional<InheritedWal> inherited;
     private final BooleanSupplier responsible;
@@ -76,8 +76,8 @@ final class StandbySupervisor implements AutoCloseable {
     StandbySupervisor(
             ReplicationPlan plan,
             FailoverLimits limits,
-            Database database,
-            Databases databases,
+            ManagedServer database,
+            ClusterServers databases,
             Cluster cluster,
             BooleanSupplier responsible) {
         this.database = database;
@@ -96,13 +96,13 @@ final class StandbySupervisor implements AutoCloseable {
                                 plan.autoCopy()),
                         limits);
         upkeep.permanentSlotsAre(plan.slotPolicy().permanent());
-        this.repairs = new StandbyActions(plan, database, databases, cluster);
+        this.actions = new StandbyActions(plan, database, databases, cluster);
         this.backlog = database.installed().map(ArchiveBacklog::new);
         this.inherited =
                 database.installed()
                         .map(server ->
-                                new InheritedWal(server.data(), text -> repairs.tell(false, text)));
-        this.busy = repairs.pendingRepair().isPresent();
+                                new InheritedWal(server.data(), text -> actions.tell(false, text)));
+        this.busy = actions.pendingRepair().isPresent();
         this.thread = Scheduler.current().newThread("keeper-" + backend, this::run);
     }
 
@@ -202,7 +202,7 @@ final class StandbySupervisor implements AutoCloseable {
         while (!closed) {
             try {
                 if (isResponsible() && !database.isLeaving()) {
-                    repairs.pendingRepair().ifPresentOrElse(this::resume, this::round);
+                    actions.pendingRepair().ifPresentOrElse(this::resume, this::round);
                 } else {
                     trouble = Trouble.NONE;
                 }
@@ -248,22 +248,22 @@ final class StandbySupervisor implements AutoCloseable {
         }
         StandbyActions.Basis basis =
                 new StandbyActions.Basis(own, source.report(), source.history(), failoverOrders);
-        repairs.updatePromotionNote(basis);
+        actions.updatePromotionNote(basis);
         if (!maintenance || own.streamsFrom(view.primary())) {
-            repairs.removeStartOverrides(basis);
-            repairs.repairWal(own);
+            actions.removeStartOverrides(basis);
+            actions.repairWal(own);
         }
         Object seen = List.of(view, own.state(), own.receiver().source());
         if (!seen.equals(lastSeen)) {
             lastSeen = seen;
             changedAt = Scheduler.now();
         }
-        repairs.keepFailoverSlots(view, basis);
+        actions.keepFailoverSlots(view, basis);
         if (!maintenance) {
-            repairs.disconnectIfDiverged(basis);
+            actions.disconnectIfDiverged(basis);
         }
         if (step == Upkeep.Step.REST && !maintenance && view.inTouch()) {
-            repairs.releaseFormerSlot(own, view.primary());
+            actions.releaseFormerSlot(own, view.primary());
         } else if (step != Upkeep.Step.REST && !closed) {
             take(step, basis);
         }
@@ -303,7 +303,7 @@ final class StandbySupervisor implements AutoCloseable {
                 // Archiving may have taken a long time.
                 requireNoLoss(basis);
             }
-            repairs.take(
+            actions.take(
                     step,
                     basis,
                     upkeep.order() == Upkeep.Order.COPY ? requested : RebuildRequest.COPY);
@@ -319,7 +319,7 @@ final class StandbySupervisor implements AutoCloseable {
         rewinds = step == Upkeep.Step.REWIND;
         busy = true;
         try {
-            if (repairs.resume(step)) {
+            if (actions.resume(step)) {
                 if (step == Upkeep.Step.COPY) {
                     order(Upkeep.Order.FOLLOW);
                 }
@@ -351,7 +351,7 @@ final class StandbySupervisor implements AutoCloseable {
             new RepairCheck(database, databases, cluster).requireNoLoss(basis);
         } catch (StepFailure e) {
             if (e.trouble().code() == Trouble.Code.HAS_LOST_COMMITS) {
-                repairs.startAfterFailure();
+                actions.startAfterFailure();
             }
             throw e;
         }

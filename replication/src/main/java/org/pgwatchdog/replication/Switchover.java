@@ -9,7 +9,7 @@ import org.pgwatchdog.replication.rules.ClusterView;
 import org.pgwatchdog.replication.rules.Report;
 
 /// An operator's change of the primary, on the leader: checks the conditions once more, then has the cluster do it. Blocks.
-record Switchover(Databases databases, Cluster cluster, SwitchoverProgress progress) {
+record Switchover(ClusterServers databases, Cluster cluster, SwitchoverProgress progress) {
     /// How long the answer waits for the old primary to follow.
     private static final Duration RETURN = Duration.ofSeconds(20);
 

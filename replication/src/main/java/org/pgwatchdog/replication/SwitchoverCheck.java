@@ -29,7 +29,7 @@ import org.pgwatchdog.replication.rules.WalHistory;
 ///
 /// @param request names the expected primary and the wanted successor, if any. For a host that leaves, the latter is only a
 ///     preference
-record SwitchoverCheck(Databases databases, Cluster cluster, Order request) {
+record SwitchoverCheck(ClusterServers databases, Cluster cluster, Order request) {
     /// A standby has caught up if it replays the primary's current WAL within this time, at whatever rate the primary writes.
     private static final Duration LAG_MAX = Duration.ofSeconds(2);
 

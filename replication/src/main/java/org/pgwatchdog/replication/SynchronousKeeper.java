@@ -44,9 +44,9 @@ final class SynchronousKeeper implements AutoCloseable {
     /// How often the members are asked whether they support epochs, as long as one does not.
     private static final Duration FORMAT_REVIEW = Duration.ofSeconds(5);
 
-    private final Database database;
+    private final ManagedServer database;
     private final ServerControl server;
-    private final Databases databases;
+    private final ClusterServers databases;
     private final RecordStore records;
     private final BlockedPort blockedPort;
     private final FormerPrimary formerPrimary;
@@ -84,9 +84,9 @@ final class SynchronousKeeper implements AutoCloseable {
     private String told = "";
 
     SynchronousKeeper(
-            Database database,
+            ManagedServer database,
             ServerControl server,
-            Databases databases,
+            ClusterServers databases,
             Cluster cluster,
             FailoverLimits limits,
             Map<Integer, String> names) {

@@ -20,7 +20,7 @@ import org.slf4j.LoggerFactory;
 final class TimelineSwitch {
     private static final Logger LOG = LoggerFactory.getLogger(TimelineSwitch.class);
 
-    private final Database database;
+    private final ManagedServer database;
 
     /// The timeline of the primary for which the standby was last restarted. A second restart would not help.
     private long restartedFor;
@@ -28,7 +28,7 @@ final class TimelineSwitch {
     /// The server's state when [#repairFiles] last succeeded.
     private Report.State checkedIn = Report.State.UNKNOWN;
 
-    TimelineSwitch(Database database) {
+    TimelineSwitch(ManagedServer database) {
         this.database = database;
     }
 

@@ -66,7 +66,7 @@ class CheckpointsTest {
 
     private static void onlyEarlierReleasesGetTheSize(Trio trio) {
         try (var database =
-                new Database(
+                new ManagedServer(
                         trio.plan(),
                         trio.limits,
                         trio.plan().members().getFirst(),

@@ -4,7 +4,7 @@ import java.util.Set;
 import org.pgwatchdog.database.PrimaryFence;
 import org.pgwatchdog.database.control.Fence;
 
-/// The processes and files on which [FencedDatabases] acts. The methods may block on a disk.
+/// The processes and files on which [LocalFencing] acts. The methods may block on a disk.
 public interface FencedHost {
     /// Whether maintenance mode was on when this process started.
     boolean isInMaintenance();

@@ -263,7 +263,7 @@ public final class ManagedReplication implements ReplicationAccess, AutoCloseabl
 
     /// The role of this host's server; empty unless there is exactly one. Blocks for half a second at most.
     ///
-    /// @param permitted see [FencedDatabases#isPermittedPrimary]
+    /// @param permitted see [LocalFencing#isPermittedPrimary]
     public Optional<ServerRole> localRole(IntFunction<Optional<Boolean>> permitted) {
         if (local.size() != 1) {
             return Optional.empty();
@@ -284,7 +284,7 @@ public final class ManagedReplication implements ReplicationAccess, AutoCloseabl
 
     /// Whether a server of this host is a primary that may and can complete commits, as far as is known. Returns at once.
     ///
-    /// @param permitted see [FencedDatabases#isPermittedPrimary]
+    /// @param permitted see [LocalFencing#isPermittedPrimary]
     public boolean hasWritablePrimary(IntFunction<Optional<Boolean>> permitted) {
         return local.stream()
                 .anyMatch(

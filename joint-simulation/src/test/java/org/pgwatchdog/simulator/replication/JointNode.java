@@ -12,8 +12,8 @@ import org.pgwatchdog.core.model.ClusterSnapshot;
 import org.pgwatchdog.core.model.MonotonicTime;
 import org.pgwatchdog.core.model.NodeId;
 import org.pgwatchdog.core.model.NodeSnapshot;
-import org.pgwatchdog.daemon.failover.FencedDatabases;
 import org.pgwatchdog.daemon.failover.Leadership;
+import org.pgwatchdog.daemon.failover.LocalFencing;
 import org.pgwatchdog.database.PrimaryFence;
 import org.pgwatchdog.replication.Order;
 import org.pgwatchdog.replication.Reply;
@@ -33,7 +33,7 @@ final class JointNode {
     final SimFollower follower;
     private final World world;
     private final SimFencedHost processes;
-    private final FencedDatabases fencing;
+    private final LocalFencing fencing;
 
     /// The view is derived again only when the core has taken a step.
     private ClusterView view = ClusterView.OUT_OF_TOUCH;
@@ -48,7 +48,7 @@ final class JointNode {
         this.bridge = new SimBridgedPool(world, daemon, core, pool);
         this.processes = new SimFencedHost(daemon, fence);
         this.fencing =
-                new FencedDatabases(
+                new LocalFencing(
                         List.of(new PrimaryFence.Server(daemon.host.id, Path.of(""))),
                         () -> SimPrimaryAddress.time(world.now()),
                         this::report,

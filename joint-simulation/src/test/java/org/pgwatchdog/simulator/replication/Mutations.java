@@ -115,14 +115,14 @@ final class Mutations {
                                                     : own));
             case ATTACHES_WHATEVER_STREAMS -> List.of(returning("rules.Attachment.isWanted", true));
             case NEVER_REWINDS -> List.of(skipping("RewindRepair.rewind"));
-            case ASKS_FOR_NO_SLOT -> List.of(skipping("Database.admit"));
+            case ASKS_FOR_NO_SLOT -> List.of(skipping("ManagedServer.admit"));
             case KEEPS_ALL_SLOTS -> List.of(returning("rules.Slots.areStillNeeded", true));
             case REWINDS_WITHOUT_THE_BOUND ->
                     List.of(unbounded, skipping("RepairCheck.requireNoLoss"));
             case STARTS_A_PRIMARY_WITHOUT_COMPARISON, OVERLOOKS_A_FORK ->
                     List.of(
                             unbounded,
-                            skipping("Databases.reviewPrimary"),
+                            skipping("ClusterServers.reviewPrimary"),
                             unstored((old, next) -> !next.forked().equals(old.forked())));
             default -> List.of();
         };

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 /// The code that the simulation runs gets its time, its threads and its random numbers only from `Scheduler`.
 final class SchedulingRulesTest {
     private static final String SIMULATED =
-            "org\\.pgwatchdog\\.(replication\\..*|command\\.time\\..*|daemon\\.failover\\.(FencedDatabases|Leadership|UnpermittedPrimaries|WithheldPermits).*)";
+            "org\\.pgwatchdog\\.(replication\\..*|command\\.time\\..*|daemon\\.failover\\.(LocalFencing|Leadership|UnpermittedPrimaries|WithheldPermits).*)";
 
     /// These classes are on the other side of the interfaces that the simulation implements, or compare certificates with the date.
     private static final String NOT_SIMULATED = ".*\\.(Workers|Sql|ServerReadiness)(\\$.*)?";

@@ -15,7 +15,7 @@ import org.pgwatchdog.database.WalPosition;
 import org.pgwatchdog.database.control.Fence;
 import org.pgwatchdog.simulator.replication.SimFence.Last;
 
-/// Watches, suspends and terminates the processes of a [SimPostgres] for the real `FencedDatabases`, as `PrimaryFence` does in one
+/// Watches, suspends and terminates the processes of a [SimPostgres] for the real `LocalFencing`, as `PrimaryFence` does in one
 /// process of a daemon. Times are milliseconds.
 final class SimFencedHost implements FencedHost, Fence {
     private static final int NONE = -1;

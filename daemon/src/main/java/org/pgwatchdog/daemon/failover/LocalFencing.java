@@ -39,9 +39,9 @@ import org.slf4j.LoggerFactory;
 
 /// Connects the core with the PostgreSQL servers of this host (`primary_fencing`): hands on its permits, has servers ended, and
 /// reports which ones run as primaries. Thread-safe; the methods that the core calls never wait.
-public final class FencedDatabases
+public final class LocalFencing
         implements Driver.Databases, PrimaryFence.Listener, Maintenance.Fencing, AutoCloseable {
-    private static final Logger LOG = LoggerFactory.getLogger(FencedDatabases.class);
+    private static final Logger LOG = LoggerFactory.getLogger(LocalFencing.class);
 
     /// The time limit for listing a server's WAL directory.
     private static final Duration DISK_MAX = Duration.ofSeconds(5);
@@ -95,7 +95,7 @@ public final class FencedDatabases
     /// @param died told the number of a primary that has ended without having been stopped
     /// @param isMistake whether a promotion of this backend without a permit must be a mistake
     /// @param authority empty without `manage_replication`
-    public FencedDatabases(
+    public LocalFencing(
             List<PrimaryFence.Server> servers,
             Supplier<MonotonicTime> clock,
             Consumer<Event> core,

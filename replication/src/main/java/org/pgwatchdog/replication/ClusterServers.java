@@ -38,7 +38,7 @@ import org.pgwatchdog.replication.session.Connector;
 
 /// Gets an order to any database: directly on this host, else to the node beside it, else by SQL. Keeps the last report of
 /// each. Thread-safe.
-final class Databases implements AutoCloseable {
+final class ClusterServers implements AutoCloseable {
     /// How much longer than for another node's reply this node waits for its own database.
     private static final Duration DISK_GRACE = Duration.ofSeconds(10);
 
@@ -46,7 +46,7 @@ final class Databases implements AutoCloseable {
     private final FailoverLimits limits;
     private final Cluster cluster;
     private final Connector connector;
-    private final Map<Integer, Database> direct = new TreeMap<>();
+    private final Map<Integer, ManagedServer> direct = new TreeMap<>();
     private final Map<Integer, StandbySupervisor> supervisors = new TreeMap<>();
     private final Map<Integer, SynchronousKeeper> synchronousKeepers = new TreeMap<>();
     private final Map<Integer, CommitProbe> commitProbes = new TreeMap<>();
@@ -68,7 +68,7 @@ final class Databases implements AutoCloseable {
     private record Seen(Report report, long at) {}
 
     /// @param servers the databases of this host, by their numbers
-    Databases(
+    ClusterServers(
             ReplicationPlan plan,
             FailoverLimits limits,
             Map<Integer, ? extends ServerControl> servers,
@@ -85,8 +85,8 @@ final class Databases implements AutoCloseable {
                         cluster::recordMembers, cluster::localFullRecord, limits.synchronous());
         for (ReplicationPlan.Member member : plan.members()) {
             int id = member.backend();
-            Database database =
-                    new Database(
+            ManagedServer database =
+                    new ManagedServer(
                             plan, limits, member, Optional.ofNullable(servers.get(id)), connector);
             direct.put(id, database);
             database.local()
@@ -193,17 +193,17 @@ final class Databases implements AutoCloseable {
     }
 
     /// The databases of this host.
-    List<Database> local() {
+    List<ManagedServer> local() {
         return direct.values().stream().filter(one -> one.local().isPresent()).toList();
     }
 
     boolean isHere(int backend) {
-        Database database = direct.get(backend);
+        ManagedServer database = direct.get(backend);
         return database != null && database.local().isPresent();
     }
 
     boolean wasToldToPromote(int backend) {
-        Database database = direct.get(backend);
+        ManagedServer database = direct.get(backend);
         return database != null && database.wasToldToPromote();
     }
 
@@ -294,7 +294,7 @@ final class Databases implements AutoCloseable {
     }
 
     /// Answers the orders that concern this node, and need no report from its server.
-    private Optional<String> answerOfNode(Database database, Order.Kind kind) {
+    private Optional<String> answerOfNode(ManagedServer database, Order.Kind kind) {
         int backend = database.member().backend();
         CommitProbe probe = commitProbes.get(backend);
         if (probe == null) {
@@ -348,7 +348,7 @@ final class Databases implements AutoCloseable {
     }
 
     private Reply carryOutOnThisThread(Order order, Terms terms) {
-        Database database = direct.get(order.backend());
+        ManagedServer database = direct.get(order.backend());
         StandbySupervisor supervisor = supervisors.get(order.backend());
         if (database == null || supervisor == null) {
             return Reply.failed(
@@ -379,7 +379,7 @@ final class Databases implements AutoCloseable {
             supervisor.order(Upkeep.Order.FOLLOW);
             return supervisor.complete(Reply.of(database.report()));
         }
-        Database.Change lastCheck = () -> confirmPromotion(database, terms);
+        ManagedServer.Change lastCheck = () -> confirmPromotion(database, terms);
         Reply reply =
                 mayFollow(database, order)
                         ? database.withProgress(
@@ -409,7 +409,7 @@ final class Databases implements AutoCloseable {
     }
 
     /// A command without a daemon leaves no note, because nothing would complete it.
-    private void confirmPromotion(Database database, Terms terms) throws StepFailure {
+    private void confirmPromotion(ManagedServer database, Terms terms) throws StepFailure {
         epochs().requireCurrent(terms);
         if (cluster.hasDaemon(database.member().backend())) {
             database.promotion().begin(terms.epoch());
@@ -417,7 +417,7 @@ final class Databases implements AutoCloseable {
     }
 
     /// A former primary is compared with its new source here, because a leader of an earlier release does not do that.
-    private boolean mayFollow(Database database, Order order) {
+    private boolean mayFollow(ManagedServer database, Order order) {
         boolean follows = order.kind() == Order.Kind.FOLLOW || order.kind() == Order.Kind.CATCH_UP;
         if (!follows || !database.isIsolated()) {
             return true;
@@ -561,6 +561,6 @@ final class Databases implements AutoCloseable {
         slots.close();
         synchronousKeepers.values().forEach(SynchronousKeeper::close);
         supervisors.values().forEach(StandbySupervisor::close);
-        direct.values().forEach(Database::close);
+        direct.values().forEach(ManagedServer::close);
     }
 }

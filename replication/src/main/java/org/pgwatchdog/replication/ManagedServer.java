@@ -32,7 +32,7 @@ import org.pgwatchdog.session.SessionException;
 
 /// Carries out orders on one database: with its files and programs if it is on this host, otherwise by SQL as far as that
 /// goes. It decides nothing. Blocks, with a limit. Thread-safe.
-final class Database implements AutoCloseable {
+final class ManagedServer implements AutoCloseable {
     /// Until a receiver has ended.
     private static final Duration CUT_OFF = Duration.ofSeconds(3);
 
@@ -78,7 +78,7 @@ final class Database implements AutoCloseable {
         void make() throws StepFailure, IOException, SessionException;
     }
 
-    Database(
+    ManagedServer(
             ReplicationPlan plan,
             FailoverLimits limits,
             ReplicationPlan.Member member,
