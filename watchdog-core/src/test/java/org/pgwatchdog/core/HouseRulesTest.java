@@ -146,7 +146,7 @@ final class HouseRulesTest {
     }
 
     /// A file access or a native call keeps the carrier of a virtual thread, so a few that hang stop all virtual threads of
-    /// the process. The daemon uses `Task`, and virtual threads only for the requests to AWS (ARCHITECTURE.md).
+    /// the process. The daemon uses `Task`, and virtual threads only for the requests to AWS (see `command.time`).
     @Test
     void theDaemonUsesVirtualThreadsOnlyForRequestsToAws() {
         assertThat(sources())

@@ -1,4 +1,9 @@
 /// Changes the parameters and access rules of all PostgreSQL servers at once, and stores the changes for hosts that are down.
+///
+/// Each node publishes a `ConfigurationCopy` of its server, which `ConfigurationCheck` compares with that of the primary. The package
+/// `daemon.configuration` sends a `ConfigurationChange` to all nodes, first for validation, and `ServerConfigurator` applies it to
+/// the local server. `StoreExchange` merges the nodes' `StoredChanges`, in which the highest version of each parameter wins, and
+/// `ServerReconciler` applies those that a server has missed.
 @NullMarked
 package org.pgwatchdog.daemon.configuration;
 

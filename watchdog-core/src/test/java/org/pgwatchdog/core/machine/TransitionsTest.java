@@ -33,9 +33,10 @@ final class TransitionsTest {
 
     /// It has the ways of a healthy cluster only.
     @Test
-    void theArchitecturesPictureHasNoOtherArrows() throws IOException {
+    void theManualsPictureHasNoOtherArrows() throws IOException {
         List<String> arrows =
-                Files.readAllLines(Path.of("..", "ARCHITECTURE.md")).stream()
+                Files.readAllLines(Path.of("..", "docs", "development", "leases-and-permits.md"))
+                        .stream()
                         .map(String::strip)
                         .filter(line -> line.matches("\\w+ --> \\w+"))
                         .toList();
