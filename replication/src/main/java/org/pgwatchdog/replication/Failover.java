@@ -50,6 +50,10 @@ final class Failover {
     private final boolean mayAttach;
     private final PromotionLog log;
     private final List<String> notes = new ArrayList<>();
+
+    /// The backends whose nodes this node has heard during this failover.
+    private final Set<Integer> alive = new HashSet<>();
+
     private SortedMap<Integer, Report> reports = new TreeMap<>();
     private FullRecord record = FullRecord.NONE;
 
@@ -272,8 +276,8 @@ final class Failover {
     private boolean isWatched(int backend) {
         return epoch.isStored()
                 && !databases.isHere(backend)
-                && cluster.leads()
-                && cluster.hasDaemon(backend);
+                && alive.contains(backend)
+                && cluster.leads();
     }
 
     private boolean isLost(int backend) {
@@ -431,6 +435,7 @@ final class Failover {
         }
         succession.maintenanceIs(cluster.isInMaintenance());
         ClusterView view = cluster.view();
+        names.keySet().stream().filter(cluster::isHostAlive).forEach(alive::add);
         // Only the lost primary's own host knows how much WAL that server has.
         boolean told = cluster.isHostAlive(wish.lost());
         reports =

@@ -36,6 +36,7 @@ final class AttachChecks {
         boolean contested =
                 state.settings().primaryMayMove()
                         && primary != backend
+                        && !state.isRecordedPrimarySilent()
                         && state.backends().isUp(primary);
         if (contested) {
             long token = remember(backend, then);

@@ -53,6 +53,11 @@ final class EngineState {
         return settings.primaryMayMove() && !recordApplies;
     }
 
+    /// Whether asking the primary would only delay its replacement. The record keeps any other server from writing meanwhile.
+    boolean isRecordedPrimarySilent() {
+        return recordApplies && backends.quarantined().contains(backends.primary());
+    }
+
     boolean doesRecordApply() {
         return recordApplies;
     }

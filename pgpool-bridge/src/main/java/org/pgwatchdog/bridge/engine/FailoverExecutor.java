@@ -229,7 +229,8 @@ final class FailoverExecutor {
                 state.settings().primaryReplica()
                         && switch (current.request().kind()) {
                             case DEGENERATE -> current.losesPrimary();
-                            case FAILBACK -> !follow.isRunning();
+                            case FAILBACK ->
+                                    !follow.isRunning() && !state.isRecordedPrimarySilent();
                             case PROMOTE -> false;
                         };
         int always = state.settings().alwaysPrimary();
