@@ -170,9 +170,15 @@ final class JointWatchdogs {
         }
     }
 
-    /// A leader that was frozen shows its former state until its core has taken a step.
+    /// A leader that was frozen shows its former state until its core has taken a step. One that is cut off raises its term, but has no
+    /// lease, so no client reaches it.
     private boolean hasLatestTerm() {
-        long term = leadingNode().map(node -> node.core.state().term()).orElse(-1L);
+        long term =
+                leadingNode()
+                        .map(node -> node.core.state())
+                        .filter(state -> state.leaseRemaining().isPresent())
+                        .map(state -> state.term())
+                        .orElse(-1L);
         return nodes().stream().allMatch(node -> node.core.state().term() <= term);
     }
 
