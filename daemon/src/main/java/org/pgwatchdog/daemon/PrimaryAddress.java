@@ -101,7 +101,9 @@ final class PrimaryAddress {
                         node.notices(),
                         "the primary address");
         this.inquiries = new PeriodicWatch("primary-role", keeper::inquire, this::untilInquiry);
-        this.reviews = new PeriodicWatch("primary-address", this::review, keeper::patience);
+        this.reviews =
+                new PeriodicWatch("primary-address", this::review, keeper::patience)
+                        .onItsOwnThread();
         this.strays =
                 new PeriodicWatch(
                         "primary-stray",

@@ -29,12 +29,10 @@
 /// | `primary-fence` | Suspending a primary when its permit expires | No. It takes no lock, reads no disk and writes no log. |
 /// | `bridge` | The engine of `pgpool-bridge` | No |
 /// | `keeper-N` | The `StandbySupervisor`, which keeps backend N following the primary | Yes, with a time limit |
-/// | `primary-vacancy` | Checking whether the cluster lacks a primary | Yes, with a time limit |
-/// | `primary-address`, `primary-role` | Renewing the lease of the primary address; asking the server and the other nodes before it is assigned | No; yes, with a time limit |
-/// | `readiness` | The checks on which the failover prediction rests | Yes, with a time limit |
-/// | `findings` | Telling the other nodes that this host's findings have changed | Yes, with a time limit |
+/// | `primary-address`, `service-watchdog` | Renewing the lease of the primary address, and notifying systemd | No |
 /// | `log` | Writing to standard error | Yes. Records wait in a bounded queue. |
-/// | one for each `PeriodicWatch` and health check | Checks that run every second or two. Those that `ClusterActivity` creates run much less often while there are no events. | Yes, with a time limit |
+/// | `timer` | Passing each look of a `PeriodicWatch` to a worker. Those that `ClusterActivity` creates run much less often while there are no events. | No |
+/// | `health-check-N` | The health check of backend N | Yes, with a time limit |
 /// | workers (`Task`, a pool of platform threads) | All other blocking work: files, commands, PostgreSQL, name resolution and the virtual IP | Yes, with a time limit |
 /// | virtual threads | Requests to AWS, because an interrupt must close their sockets | Yes, on the network |
 @NullMarked

@@ -6,6 +6,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BiConsumer;
+import java.util.function.BiFunction;
 
 /// The clock, the threads and the random numbers of one process. Thread-safe.
 ///
@@ -39,6 +40,12 @@ public interface Scheduler {
     ///
     /// @param pool accepts the name and the work in a real process
     void execute(String name, Runnable work, BiConsumer<String, Runnable> pool);
+
+    /// Runs an action after a delay, unless the result is cancelled before. The action must not block.
+    ///
+    /// @param timer is used in a real process
+    Future<?> schedule(
+            Duration delay, Runnable action, BiFunction<Duration, Runnable, Future<?>> timer);
 
     /// See [java.util.concurrent.locks.LockSupport#parkNanos(long)].
     void park(long nanos);

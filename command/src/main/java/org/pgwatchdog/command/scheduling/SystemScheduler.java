@@ -10,6 +10,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BiConsumer;
+import java.util.function.BiFunction;
 
 /// The scheduler of a real process.
 final class SystemScheduler implements Scheduler {
@@ -37,6 +38,12 @@ final class SystemScheduler implements Scheduler {
     @Override
     public void execute(String name, Runnable work, BiConsumer<String, Runnable> pool) {
         pool.accept(name, work);
+    }
+
+    @Override
+    public Future<?> schedule(
+            Duration delay, Runnable action, BiFunction<Duration, Runnable, Future<?>> timer) {
+        return timer.apply(delay, action);
     }
 
     @Override

@@ -1,6 +1,8 @@
 package org.pgwatchdog.command.time;
 
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -11,7 +13,8 @@ import org.slf4j.LoggerFactory;
 /// Looks at something again and again, with a pause after each look. A look that throws is logged, and the next one
 /// follows as usual. Thread-safe; only [#outlasts] blocks.
 ///
-/// It has one platform thread, so a look that hangs delays only the following looks.
+/// It has no thread during a pause. Each look runs on one of the [Workers], so a look that hangs delays only the following looks of
+/// this watch.
 public final class PeriodicWatch implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(PeriodicWatch.class);
 
@@ -20,9 +23,13 @@ public final class PeriodicWatch implements AutoCloseable {
     private final Supplier<Duration> pause;
     private Runnable atEnd = () -> {};
     private boolean closed;
-    private @Nullable Thread stopped;
-    private volatile @Nullable Thread running;
-    private volatile boolean woken;
+
+    /// Whether a look was requested before the start.
+    private volatile boolean wokenEarly;
+
+    private boolean ownThread;
+    private @Nullable Series stopped;
+    private volatile @Nullable Series running;
 
     /// A watch that always pauses for the same time.
     public PeriodicWatch(String name, Runnable look, Duration pause) {
@@ -37,7 +44,13 @@ public final class PeriodicWatch implements AutoCloseable {
         this.pause = pause;
     }
 
-    /// Has the thread do this after its last look. To be called before the start.
+    /// Keeps a thread during the pauses, so that the looks continue when the process can start no more threads. To be called before the start.
+    public synchronized PeriodicWatch onItsOwnThread() {
+        ownThread = true;
+        return this;
+    }
+
+    /// Has the watch do this after its last look. To be called before the start.
     public synchronized PeriodicWatch atEnd(Runnable action) {
         atEnd = action;
         return this;
@@ -51,31 +64,32 @@ public final class PeriodicWatch implements AutoCloseable {
     /// Starts with a pause, unless it runs already or is closed.
     public synchronized void startAfter(Duration delay) {
         if (running == null && !closed) {
-            Runnable last = atEnd;
-            Thread thread = Scheduler.current().newThread(name, () -> run(delay, last));
-            running = thread;
-            thread.start();
+            var series = new Series(atEnd, ownThread);
+            running = series;
+            series.begin(wokenEarly ? Duration.ZERO : delay);
+            wokenEarly = false;
         }
     }
 
     /// Starts or stops it. A look in progress is interrupted.
     public synchronized void runIf(boolean wanted) {
-        Thread thread = running;
+        Series series = running;
         if (wanted) {
             start();
-        } else if (thread != null) {
+        } else if (series != null) {
             running = null;
-            stopped = thread;
-            thread.interrupt();
+            stopped = series;
+            series.stop();
         }
     }
 
     /// Ends the pause; during a look, the one that follows it.
     public void lookNow() {
-        woken = true;
-        Thread thread = running;
-        if (thread != null) {
-            LockSupport.unpark(thread);
+        Series series = running;
+        if (series != null) {
+            series.wake();
+        } else {
+            wokenEarly = true;
         }
     }
 
@@ -90,38 +104,126 @@ public final class PeriodicWatch implements AutoCloseable {
     ///
     /// @return true if its last look still runs after the whole limit
     public boolean outlasts(Duration limit) {
-        Thread last;
+        Series last;
         synchronized (this) {
             last = stopped;
         }
-        return Waits.outlasts(last, limit);
+        return last != null
+                && !Waits.completes(last.ended, limit)
+                && !Thread.currentThread().isInterrupted();
     }
 
-    private void run(Duration delay, Runnable last) {
-        rest(delay);
-        while (isWanted()) {
-            woken = false;
-            try {
-                look.run();
-            } catch (RuntimeException fault) {
-                LOG.error(
-                        "a periodic check failed; the next one may succeed: watch={}", name, fault);
-            }
-            rest(pause.get());
+    /// The looks from one start to the next stop. At any time, either a thread or the timer continues them.
+    private final class Series {
+        private final Scheduler scheduler = Scheduler.current();
+        private final CompletableFuture<Boolean> ended = new CompletableFuture<>();
+        private final Runnable last;
+        private final boolean keepsThread;
+        private volatile boolean over;
+        private volatile boolean woken;
+
+        // Guarded by this.
+        private @Nullable Thread thread;
+        private @Nullable Future<?> alarm;
+
+        Series(Runnable last, boolean keepsThread) {
+            this.last = last;
+            this.keepsThread = keepsThread;
         }
-        last.run();
-    }
 
-    /// Does not rely on the interrupt alone, because a look may have swallowed it.
-    private boolean isWanted() {
-        Thread self = Thread.currentThread();
-        return self.equals(running) && !self.isInterrupted();
-    }
+        void begin(Duration delay) {
+            if (keepsThread) {
+                scheduler.newThread(name, () -> run(delay)).start();
+            } else if (!leaveFor(delay)) {
+                dispatch();
+            }
+        }
 
-    private void rest(Duration length) {
-        var time = new TimeLimit(length);
-        while (isWanted() && !woken && !time.spent()) {
-            Scheduler.current().park(time.remaining().toNanos());
+        private void dispatch() {
+            scheduler.execute(name, () -> run(Duration.ZERO), Workers.OF_THIS_PROCESS::execute);
+        }
+
+        synchronized void wake() {
+            woken = true;
+            if (keepsThread) {
+                LockSupport.unpark(thread);
+            } else {
+                resume();
+            }
+        }
+
+        synchronized void stop() {
+            over = true;
+            if (thread != null) {
+                thread.interrupt();
+            }
+            resume();
+        }
+
+        private synchronized void resume() {
+            if (alarm != null) {
+                alarm.cancel(false);
+                alarm = null;
+                dispatch();
+            }
+        }
+
+        private synchronized void occupy(@Nullable Thread by) {
+            thread = by;
+        }
+
+        /// Leaves the pause to the timer, unless there is something to do now.
+        private synchronized boolean leaveFor(Duration length) {
+            if (keepsThread || over || woken || !length.isPositive()) {
+                return false;
+            }
+            thread = null;
+            alarm = scheduler.schedule(length, this::resume, Workers.OF_THIS_PROCESS::schedule);
+            return true;
+        }
+
+        private void run(Duration delay) {
+            occupy(Thread.currentThread());
+            boolean continues = false;
+            try {
+                continues = lookUntilPause(delay);
+                if (!continues) {
+                    last.run();
+                }
+            } finally {
+                if (!continues) {
+                    occupy(null);
+                    ended.complete(true);
+                }
+            }
+        }
+
+        /// Returns false if the watch has been stopped.
+        private boolean lookUntilPause(Duration delay) {
+            for (Duration length = delay; !leaveFor(length); length = pause.get()) {
+                var time = new TimeLimit(length);
+                while (isWanted() && !woken && !time.spent()) {
+                    scheduler.park(time.remaining().toNanos());
+                }
+                if (!isWanted()) {
+                    return false;
+                }
+                woken = false;
+                try {
+                    look.run();
+                } catch (RuntimeException fault) {
+                    LOG.error(
+                            "a periodic check failed; the next one may succeed: watch={}",
+                            name,
+                            fault);
+                }
+            }
+            return true;
+        }
+
+        /// Does not rely on the interrupt alone, because a look may have swallowed it.
+        private boolean isWanted() {
+            return !over && !Thread.currentThread().isInterrupted();
         }
     }
 }

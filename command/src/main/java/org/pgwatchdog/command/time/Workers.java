@@ -4,7 +4,9 @@ import java.time.Duration;
 import java.util.Deque;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentLinkedDeque;
+import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
@@ -31,6 +33,7 @@ public final class Workers {
             new Workers(Thread.ofPlatform().daemon().name(IDLE_NAME).factory(), WAIT_MAX);
 
     private volatile ThreadPoolExecutor pool;
+    private volatile ScheduledThreadPoolExecutor timer = newTimer();
     private final Duration waitMax;
     private final Deque<Job> waiting = new ConcurrentLinkedDeque<>();
     private volatile String refusal = "";
@@ -47,9 +50,24 @@ public final class Workers {
                 0, THREADS_MAX, IDLE_SECONDS, TimeUnit.SECONDS, new SynchronousQueue<>(), threads);
     }
 
+    /// Its thread starts at the first use.
+    private static ScheduledThreadPoolExecutor newTimer() {
+        var timer =
+                new ScheduledThreadPoolExecutor(
+                        1, Thread.ofPlatform().daemon().name("timer").factory());
+        timer.setRemoveOnCancelPolicy(true);
+        return timer;
+    }
+
+    /// Runs an action that does not block after a delay, on the one timer of all [PeriodicWatch]es.
+    Future<?> schedule(Duration delay, Runnable action) {
+        return timer.schedule(action, TimeUnit.NANOSECONDS.convert(delay), TimeUnit.NANOSECONDS);
+    }
+
     /// Gives later work only to new threads, which inherit the capabilities of the thread that submits it. Running work continues,
     /// and the former threads end when they have been idle for a while.
     public static void renewThreads() {
+        OF_THIS_PROCESS.timer = newTimer();
         OF_THIS_PROCESS.pool = newPool(OF_THIS_PROCESS.pool.getThreadFactory());
     }
 

@@ -8,6 +8,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// When a watch looks, and when it ends.
 @Timeout(60)
@@ -28,6 +30,31 @@ final class PeriodicWatchTest {
             watch.start();
 
             looks.acquire(2);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aPauseOccupiesAThreadOnlyOnRequest(boolean ownThread) throws InterruptedException {
+        String name = "resting-" + ownThread;
+        var watch = new PeriodicWatch(name, looks::release, LONG);
+        (ownThread ? watch.onItsOwnThread() : watch).startAfter(LONG);
+        assertThat(Thread.getAllStackTraces().keySet())
+                .filteredOn(thread -> thread.getName().equals(name))
+                .hasSize(ownThread ? 1 : 0);
+        watch.lookNow();
+        looks.acquire();
+        watch.close();
+        assertThat(watch.outlasts(LONG)).isFalse();
+    }
+
+    @Test
+    void aLookThatHangsDelaysNoOtherWatch() throws InterruptedException {
+        try (var hanging = new PeriodicWatch("hanging", () -> Waits.sleep(LONG), SHORT);
+                var other = new PeriodicWatch("other", looks::release, SHORT)) {
+            hanging.startAfter(SHORT);
+            other.startAfter(SHORT);
+            assertThat(looks.tryAcquire(20, 30, TimeUnit.SECONDS)).isTrue();
         }
     }
 

@@ -50,7 +50,9 @@ public final class SystemdNotifier implements AutoCloseable {
         pulse =
                 watchdogTime
                         .map(time -> Durations.part(time, 1, SIGNS_OF_LIFE))
-                        .map(period -> new PeriodicWatch("service-watchdog", this::beat, period));
+                        .map(period ->
+                                new PeriodicWatch("service-watchdog", this::beat, period)
+                                        .onItsOwnThread());
     }
 
     /// Asks systemd to multiply `WatchdogSec=`, so that a host that stalls does not lose its daemon. Versions before 233 ignore this.

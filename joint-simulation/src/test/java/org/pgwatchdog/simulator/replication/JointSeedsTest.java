@@ -62,10 +62,10 @@ final class JointSeedsTest {
 
     @ParameterizedTest
     @CsvSource({
-        "LETS_A_DIVERGED_STANDBY_CONNECT, 34",
-        "PROMOTES_AT_A_RECOVERY_TARGET, 0",
-        "PROMOTES_AT_A_DAMAGED_RECORD, 0",
-        "READS_ONLY_THE_RUNNING_SETTING, 67"
+        "LETS_A_DIVERGED_STANDBY_CONNECT, 35",
+        "PROMOTES_AT_A_RECOVERY_TARGET, 61",
+        "PROMOTES_AT_A_DAMAGED_RECORD, 51",
+        "READS_ONLY_THE_RUNNING_SETTING, 131"
     })
     void aLossOfRelease020IsCaught(Mutant mutant, long firstSeed) {
         Seeds.requireCaught(mutant, firstSeed, seed -> play(World.withWalFaults(seed, mutant)));
@@ -73,12 +73,12 @@ final class JointSeedsTest {
 
     @ParameterizedTest
     @CsvSource({
-        "LOSES_THE_RECORD_IN_A_POWER_FAILURE, 0",
+        "LOSES_THE_RECORD_IN_A_POWER_FAILURE, 4",
         "COMMITS_ALONE_WITHOUT_THE_RECORD, 3",
-        "IGNORES_THE_RECORD, 36",
+        "IGNORES_THE_RECORD, 141",
         "STORES_THE_RECORD_ON_ONE_HOST, 0",
-        "ADDS_A_STANDBY_WITHOUT_THE_RECORD, 14",
-        "DOES_NOT_WAIT_FOR_THE_CHECKPOINTER, 3"
+        "ADDS_A_STANDBY_WITHOUT_THE_RECORD, 38",
+        "DOES_NOT_WAIT_FOR_THE_CHECKPOINTER, 5"
     })
     void isCaught(Mutant mutant, long firstSeed) {
         Seeds.requireCaught(mutant, firstSeed, seed -> new JointRun(seed, mutant).run());

@@ -27,12 +27,12 @@ final class ReplicationSeedsTest {
     @ParameterizedTest
     @CsvSource({
         "NEVER_REWINDS, 8",
-        "ASKS_FOR_NO_SLOT, 16",
+        "ASKS_FOR_NO_SLOT, 28",
         "KEEPS_ALL_SLOTS, 0",
-        "TAKES_A_SHUTDOWN_FOR_A_CRASH, 2",
-        "IGNORES_THE_LOSS_LIMIT, 6",
-        "STARTS_A_FORMER_PRIMARY_WITH_THE_ARCHIVE, 37",
-        "CUTS_NO_STANDBY_OFF, 21"
+        "TAKES_A_SHUTDOWN_FOR_A_CRASH, 4",
+        "IGNORES_THE_LOSS_LIMIT, 47",
+        "STARTS_A_FORMER_PRIMARY_WITH_THE_ARCHIVE, 43",
+        "CUTS_NO_STANDBY_OFF, 63"
     })
     void isCaught(Mutant mutant, long firstSeed) {
         Seeds.requireCaught(mutant, firstSeed, seed -> new World(seed, mutant).run());

@@ -18,6 +18,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BiConsumer;
+import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.pgwatchdog.command.scheduling.Scheduler;
@@ -101,6 +102,20 @@ final class SimProcess implements Scheduler {
     @Override
     public void execute(String name, Runnable work, BiConsumer<String, Runnable> pool) {
         start(name, work);
+    }
+
+    @Override
+    public Future<?> schedule(
+            Duration delay, Runnable action, BiFunction<Duration, Runnable, Future<?>> timer) {
+        var pending = new CompletableFuture<Boolean>();
+        world.timeline.after(
+                delay.toNanos(),
+                () -> {
+                    if (pending.complete(true)) {
+                        enter(action);
+                    }
+                });
+        return pending;
     }
 
     @Override
