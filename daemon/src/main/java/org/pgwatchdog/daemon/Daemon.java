@@ -325,7 +325,7 @@ public final class Daemon {
         restart.clear();
         databases.open();
         stack.start(takeOnOrRemoveVip());
-        databases.fencing().report();
+        databases.fencing().coreStarted();
         databases.follower().use(settings);
         guards.whyMayLinger(vip).ifPresent(this::sayThatAddressMayLinger);
         offer(new Event.AddressMayOverlap(escalation.mayOverlap()));

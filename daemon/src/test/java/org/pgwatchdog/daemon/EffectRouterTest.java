@@ -73,6 +73,12 @@ class EffectRouterTest {
                     _ -> Samples.snapshot(WatchdogState.LEADER));
 
     @Test
+    void aQuestionAboutTheRecordReachesFencing() {
+        route(new Effect.ReadRecord(4, true, List.of()));
+        assertThat(done).containsExactly("read record 4");
+    }
+
+    @Test
     void everyEffectReachesItsDriverInOrder() {
         BackendStatuses statuses = new BackendStatuses(List.of(BackendState.UP), 0);
         route(
@@ -109,7 +115,6 @@ class EffectRouterTest {
                 new Effect.PermitPrimary(List.of(1), new MonotonicTime(14)),
                 new Effect.EndPrimary(2, true),
                 new Effect.ResumePrimary(3),
-                new Effect.ReadRecord(4, true, List.of()),
                 new Effect.RecoveryMode(false),
                 new Effect.Halt("end"));
         assertThat(done)
@@ -141,7 +146,6 @@ class EffectRouterTest {
                         "permit [1] 14",
                         "end 2 true",
                         "resume 3",
-                        "read record 4",
                         "recovery false",
                         "admit",
                         "halt end");

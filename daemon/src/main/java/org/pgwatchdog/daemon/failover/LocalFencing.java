@@ -119,7 +119,7 @@ public final class LocalFencing
         beforeReport = before;
     }
 
-    /// Begins to fence. Call it before the core starts, and [#report] right after.
+    /// Begins to fence. Call it before the core starts, and [#coreStarted] right after.
     ///
     /// @param directory where the fence keeps what must outlive this process
     public void start(Path directory) {
@@ -220,9 +220,15 @@ public final class LocalFencing
         }
     }
 
+    /// Gives the core what it must know before its first election.
+    public void coreStarted() {
+        authority.ifPresent(_ -> core.accept(Event.PrimaryRecorded.UNREAD));
+        report();
+    }
+
     /// Tells the core which databases this node guards. Reads their files, and therefore does not hold the lock that
     /// [#permit] needs on the core's thread.
-    public void report() {
+    private void report() {
         synchronized (reporting) {
             roles().ifPresent(now -> {
                 beforeReport.run();
@@ -331,10 +337,7 @@ public final class LocalFencing
     // What the core orders.
     @Override
     public void readRecord(Effect.ReadRecord question) {
-        if (authority.isEmpty()) {
-            core.accept(new Event.PrimaryRecorded(question.term(), 0, -1, List.of()));
-            return;
-        }
+
         // A new leader's first question must not wait for a question of its previous term.
         boolean _ =
                 Task.tryRun(
@@ -342,8 +345,8 @@ public final class LocalFencing
                         1,
                         () ->
                                 authority
-                                        .get()
-                                        .decide(question.first(), question.running())
+                                        .flatMap(record ->
+                                                record.decide(question.first(), question.running()))
                                         .map(it ->
                                                 new Event.PrimaryRecorded(
                                                         question.term(),

@@ -1,5 +1,6 @@
 package org.pgwatchdog.daemon.loop;
 
+import java.util.List;
 import java.util.Map;
 
 /// The names that classes and fields of a core had in earlier checkpoints, so that dumps of earlier versions can still be
@@ -53,6 +54,7 @@ final class FlightNames {
                     Map.entry("Voter.deferredReply", "belated"),
                     Map.entry("Voter.startupDelay", "abstention"),
                     Map.entry("Voter.unsent", "owed"),
+                    Map.entry("Witness.informedIn", "sharedIn"),
                     Map.entry("DownState.notice", "farewell"),
                     Map.entry("LeavingState.notice", "farewell"),
                     Map.entry("LegacyMachine.liveness", "presence"),
@@ -72,7 +74,16 @@ final class FlightNames {
                     Map.entry("LocalClients.failovers", "databases"),
                     Map.entry("Machine.failovers", "databases"));
 
+    /// The parts that were extracted from a class, by that class and the field that refers to them, with the fields that they took along.
+    private static final Map<String, List<String>> EXTRACTED =
+            Map.of("PrimaryPermits.inferred", List.of("resumesUntil", "vacantSince"));
+
     private FlightNames() {}
+
+    /// The former fields of this class that are now in the object to which this field refers.
+    static List<String> movedInto(Class<?> type, String field) {
+        return EXTRACTED.getOrDefault(type.getSimpleName() + "." + field, List.of());
+    }
 
     /// The name of today for a class of the core.
     ///

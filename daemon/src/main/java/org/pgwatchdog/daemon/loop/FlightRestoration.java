@@ -118,11 +118,27 @@ final class FlightRestoration {
                 known++;
             } else if (!field.getType().isPrimitive()) {
                 field.set(one, added(field.getType()));
+                known += fillExtracted(one, field, values);
             }
         }
         if (known != values.size()) {
             throw new IllegalArgumentException(one.getClass() + " has different fields");
         }
+    }
+
+    /// Gives a new part the values that its owner had when the file was written, and returns their number.
+    private int fillExtracted(Object owner, Field part, JsonObject values)
+            throws ReflectiveOperationException {
+        int count = 0;
+        for (String name : FlightNames.movedInto(part.getDeclaringClass(), part.getName())) {
+            if (values.has(name)) {
+                Field moved = part.getType().getDeclaredField(name);
+                moved.setAccessible(true);
+                moved.set(part.get(owner), value(values.get(name)));
+                count++;
+            }
+        }
+        return count;
     }
 
     /// The value of a field that was added after the file was written: a moment long ago, nothing, an empty collection, the

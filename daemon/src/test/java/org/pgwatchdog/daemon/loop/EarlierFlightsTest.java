@@ -38,6 +38,13 @@ class EarlierFlightsTest {
                 .isInstanceOfAny(Replay.Same.class, Replay.Differs.class);
     }
 
+    /// The checkpoint has the permits of a leader, some of whose fields now belong to another class.
+    @Test
+    void aLeaderOfRelease020GrantsTheSamePermits() throws IOException {
+        assertThat(FlightFile.read(FLIGHTS.resolve("release-0.2.0-permits.jsonl")).replay())
+                .isInstanceOf(Replay.Same.class);
+    }
+
     /// It calls a notice "everything is let go", which is "everything is released" today.
     @Test
     void anotherWordingIsNoDifference() throws IOException {

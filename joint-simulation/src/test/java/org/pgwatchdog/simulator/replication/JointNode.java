@@ -66,7 +66,7 @@ final class JointNode {
     private void start() {
         if (world.plan.fenced()) {
             fencing.start(processes);
-            fencing.report();
+            fencing.coreStarted();
         }
         daemon.replication.start();
     }

@@ -39,6 +39,9 @@ public final class PrimaryPermits {
     private final RecordedHolder recorded;
     private final InferredHolder inferred;
 
+    /// When the last beacon that each node has answered was sent.
+    private final TreeMap<NodeId, MonotonicTime> answeredBeacons = new TreeMap<>();
+
     /// For each backend, the last permit of this leader that included it.
     private final TreeMap<Integer, Issued> issued = new TreeMap<>();
 
@@ -100,10 +103,9 @@ public final class PrimaryPermits {
     /// What the leader knows about the permit of one node.
     ///
     /// @param answered the last beacon that the node has answered
-    /// @param sent when that beacon was sent
     /// @param at when the answer arrived
     /// @param until the latest time at which the node's last permit expires
-    private record Grant(int answered, MonotonicTime sent, MonotonicTime at, MonotonicTime until) {}
+    private record Grant(int answered, MonotonicTime at, MonotonicTime until) {}
 
     private record Issued(MonotonicTime at, MonotonicTime until) {}
 
@@ -148,14 +150,11 @@ public final class PrimaryPermits {
         if (from.databases().isEmpty()) {
             return;
         }
+        answeredBeacons.put(from.id(), sent);
         Grant known = grants.get(from.id());
         grants.put(
                 from.id(),
-                new Grant(
-                        id,
-                        sent,
-                        cluster.now(),
-                        known == null ? MonotonicTime.ZERO : known.until()));
+                new Grant(id, cluster.now(), known == null ? MonotonicTime.ZERO : known.until()));
         if (known == null) {
             // Its first permit comes with the next beacon.
             cluster.lease().askSoon();
@@ -251,7 +250,7 @@ public final class PrimaryPermits {
                 && cluster.lease().permits()) {
             MonotonicTime ends = cluster.lease().ends();
             rest = known.at().isBefore(ends) ? ends.since(known.at()) : Duration.ZERO;
-            grants.put(node.id(), new Grant(known.answered(), known.sent(), known.at(), ends));
+            grants.put(node.id(), new Grant(known.answered(), known.at(), ends));
             noteIssued(allowed);
             if (!allowed.isEmpty()) {
                 node.permitExpiry().supportUntil(ends);
@@ -484,9 +483,10 @@ public final class PrimaryPermits {
     /// Whether the node of this backend has received a permit that was granted after that time.
     private boolean hasLaterPermit(int backend, MonotonicTime time) {
         for (RemoteNode node : cluster.remotes()) {
-            Grant grant = grants.get(node.id());
             if (isGuardOf(node, backend)) {
-                return grant != null && reports.isPresent(node) && time.isBefore(grant.sent());
+                return reports.isPresent(node)
+                        && time.isBefore(
+                                answeredBeacons.getOrDefault(node.id(), MonotonicTime.ZERO));
             }
         }
         return guards(cluster.guard().report(), backend) && !cluster.guard().allows(backend);

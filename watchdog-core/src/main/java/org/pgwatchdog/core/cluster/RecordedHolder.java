@@ -28,6 +28,9 @@ public final class RecordedHolder implements HolderRule {
     /// The running primaries that the record has not accepted.
     private final TreeSet<Integer> rejected = new TreeSet<>();
 
+    /// Whether the driver can read the record at all.
+    private boolean readable;
+
     /// Whether the driver has answered since the election.
     private boolean read;
 
@@ -53,7 +56,7 @@ public final class RecordedHolder implements HolderRule {
     }
 
     private boolean isExpected() {
-        return cluster.config().failover().promotesByRecord() && permits.isLimited();
+        return readable && cluster.config().failover().promotesByRecord() && permits.isLimited();
     }
 
     /// Whether the record decides, or is still awaited.
@@ -83,6 +86,7 @@ public final class RecordedHolder implements HolderRule {
     /// Handles what the driver has read or written.
     public void learned(Event.PrimaryRecorded news) {
         boolean isAnswer = news.term() == cluster.lease().electedTerm() && !awaitedUntil.isNever();
+        readable = true;
         read |= isAnswer;
         if (news.version() >= version) {
             version = news.version();

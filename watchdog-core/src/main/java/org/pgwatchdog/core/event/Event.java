@@ -107,6 +107,9 @@ public sealed interface Event {
         /// A failover is storing another primary, so no server gets a permit.
         public static final int CHANGING = -2;
 
+        /// A driver that can read the record reports this at its start. Otherwise the core neither asks for the record nor waits for it.
+        public static final PrimaryRecorded UNREAD = new PrimaryRecorded(0, -1, -1, List.of());
+
         public PrimaryRecorded {
             rejected = List.copyOf(rejected);
         }

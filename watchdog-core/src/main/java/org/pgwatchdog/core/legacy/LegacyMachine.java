@@ -181,8 +181,7 @@ final class LegacyMachine {
                     node.out().add(new Effect.PermitPrimary(guarded, MonotonicTime.NEVER));
             case Event.LifecheckReported(var id, var status, var message) ->
                     judged(id.value(), status, message);
-            case Event.NetworkReported(var condition, _, var vipPresent) ->
-                    network(condition, vipPresent);
+            case Event.NetworkReported(var condition, _, var hasVip) -> network(condition, hasVip);
             case Event.LocalPgpoolReported(var alive, var detail) ->
                     fit(Eligibility.Reason.POOL, alive, "the local Pgpool-II is down: " + detail);
             case Event.OutsideReported(var reached, var detail) ->

@@ -86,8 +86,7 @@ final class EventIntake {
                     cluster.guard().reported(guarded, primaries, held);
             case Event.PrimaryEnded(var backend, var ended, var detail) ->
                     cluster.guard().ended(backend, ended, detail);
-            case Event.ShutdownProgressed(var backend) ->
-                    cluster.permits().shutdownProgressed(backend);
+            case Event.ShutdownProgressed(var id) -> cluster.permits().shutdownProgressed(id);
             case Event.FailoverWanted(var ticket, var request, var reason) ->
                     failovers.requestOfBridge(ticket, request, reason);
             case Event.FailoverReviewed(var primary, var objection) ->

@@ -276,6 +276,9 @@ final class PrimaryGuardTest {
                         new BackendStatuses(
                                 List.of(BackendState.UP, BackendState.UP, BackendState.UP), -1),
                         List.of()));
+        if (!hasBridge) {
+            leader.happen(Event.PrimaryRecorded.UNREAD);
+        }
         return leader;
     }
 
