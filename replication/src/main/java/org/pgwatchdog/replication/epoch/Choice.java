@@ -32,7 +32,9 @@ public record Choice(
     /// @param names the `application_name` of each backend
     public FullRecord record(Map<Integer, String> names) {
         ClusterRecord next =
-                before.base().isInUse() ? before.base().promoting(successor, names) : before.base();
+                before.base().isInUse()
+                        ? withTrustedStandbys(before.base().promoting(successor, names))
+                        : before.base();
         if (!before.epoch().isStored()) {
             return before.followedBy(next);
         }
@@ -48,6 +50,31 @@ public record Choice(
                 next,
                 forced ? new Promotions(chosen.epoch(), chosen.superseded(), Map.of()) : chosen,
                 before.laterFields());
+    }
+
+    /// A diverged server that connects can confirm the first commits without having them. If enough servers could, the record lists no
+    /// standby until one has provably caught up.
+    private ClusterRecord withTrustedStandbys(ClusterRecord next) {
+        return reports.stream().filter(this::mayConfirmFalsely).count() < next.confirmations()
+                ? next
+                : new ClusterRecord(
+                        next.version(),
+                        next.primary(),
+                        next.timeline(),
+                        Set.of(),
+                        next.replaced(),
+                        next.detached(),
+                        1,
+                        next.bound(),
+                        next.forked());
+    }
+
+    private boolean mayConfirmFalsely(Report one) {
+        boolean hasNoOtherWal =
+                one.is(Report.State.EMPTY)
+                        || one.is(Report.State.DAMAGED)
+                        || (one.timeline() > 0 && WalEnd.hasRecordsOf(successor, one));
+        return !hasNoOtherWal && !cannotConnect(one);
     }
 
     /// Returns the epoch that begins with this version of the record. Its checks also apply if it cannot be stored.

@@ -29,6 +29,21 @@ final class VerifiedPromotionTest {
         return new Choice(RECORD, successor, List.of(reports), false, 0).record(NAMES);
     }
 
+    @Test
+    void noStandbyIsRecordedWhileAServerWithUnknownWalCouldConnect() {
+        assertThat(
+                        choose(SUCCESSOR, Report.unknown(0), SUCCESSOR, Report.unknown(2))
+                                .base()
+                                .standbys())
+                .as("SAFETY")
+                .isEmpty();
+        assertThat(
+                        choose(SUCCESSOR, Report.unknown(0), SUCCESSOR, cutOff(2, 1, 200))
+                                .base()
+                                .standbys())
+                .containsExactly(0, 2);
+    }
+
     private static Step next(FullRecord record, Report... reports) {
         Succession succession =
                 new Succession(NAMES, new Succession.Wish(0, -1, false, Reports.NO_REPORT));
