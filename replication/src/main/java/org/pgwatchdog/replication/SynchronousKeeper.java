@@ -141,7 +141,7 @@ final class SynchronousKeeper implements AutoCloseable {
     /// @return the pause before the next round
     private Duration round(ClusterView view) throws SessionException, StepFailure {
         refresh(view);
-        if (rules == null) {
+        if (rules == null || configured == null) {
             keepRecordedSetting();
         }
         if (view.inTouch() && view.primary() != backend) {
@@ -187,7 +187,7 @@ final class SynchronousKeeper implements AutoCloseable {
                 : take(current, step, failoverOrders);
     }
 
-    /// The record relies on the setting of its primary from the moment of its choice, which is before the backend status names it.
+    /// The record relies on the setting of its primary from the moment of its choice, which is before [#rules] have written one.
     private void keepRecordedSetting() throws StepFailure {
         ClusterRecord record = records.known().base();
         if (record.primary() == backend
