@@ -44,6 +44,11 @@ final class AllBackendsUnreachable {
         return state.backends().upBesides(backend).isEmpty();
     }
 
+    /// Ends the postponement of this vote if another backend is in use again, and returns whether it has.
+    boolean endEarly(int backend) {
+        return !othersThan(backend).isEmpty() && postponed.remove(backend);
+    }
+
     /// Whether the vote on this backend is still postponed.
     boolean isPostponed(int backend) {
         return postponed.contains(backend);

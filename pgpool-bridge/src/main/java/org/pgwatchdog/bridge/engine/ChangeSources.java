@@ -144,6 +144,10 @@ final class ChangeSources {
     /// While a cluster with a record has no primary, as after a power failure, any silent host is voted on at once. The promotion
     /// waits for its detachment, and the record decides whether the other servers have all commits.
     void hostSilent(int backend) {
+        // This node has a majority again, so its own network is not the cause.
+        if (isAwaitedByFailover(backend) && blackout.endEarly(backend)) {
+            voteAgain(backend);
+        }
         if (state.settings().fenced() && backend == state.backends().primary()) {
             // A quarantined primary is voted on later, and that request must not be withdrawn.
             primarySilentAt = primarySilentAt.isNever() ? primarySilentAt : state.now();
@@ -179,6 +183,13 @@ final class ChangeSources {
                             + " is quarantined on this node: its host is not responding, neither"
                             + " its watchdog nor PostgreSQL answers");
         }
+    }
+
+    private boolean isAwaitedByFailover(int backend) {
+        int primary = state.backends().primary();
+        return state.settings().fenced()
+                && state.doesRecordApply()
+                && (primary < 0 || primary == backend);
     }
 
     private boolean delaysPromotion(int backend) {
