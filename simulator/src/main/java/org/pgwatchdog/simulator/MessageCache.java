@@ -1,7 +1,7 @@
 package org.pgwatchdog.simulator;
 
 import java.time.Duration;
-import java.util.HashMap;
+import java.util.EnumMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -20,18 +20,18 @@ import org.pgwatchdog.wire.peer.PeerPacketDecoder;
 /// are plain numbers in a packet. Such a message is derived from the cached one by replacing the ages.
 final class MessageCache {
     private final PeerMessageCodec codec;
-    private final Map<Key, Phrase> phrases = new HashMap<>();
+    private final Map<PeerMessageType, Phrase> phrases = new EnumMap<>(PeerMessageType.class);
+
+    /// The beacons for the primary's node, which alternate with those for the other nodes.
+    private final Map<PeerMessageType, Phrase> permitting = new EnumMap<>(PeerMessageType.class);
 
     MessageCache(PeerMessageCodec codec) {
         this.codec = codec;
     }
 
-    /// The beacons for the primary's node alternate with those for the other nodes.
-    private record Key(PeerMessageType type, boolean permits) {}
-
-    private static Key keyOf(PeerMessage message) {
+    private Map<PeerMessageType, Phrase> cacheFor(PeerMessage message) {
         PrimaryPermit permit = permitOf(message);
-        return new Key(message.type(), permit != null && !permit.allowed().isEmpty());
+        return (permit == null || permit.allowed().isEmpty()) ? phrases : permitting;
     }
 
     /// A message and its decoded form.
@@ -91,7 +91,7 @@ final class MessageCache {
     }
 
     private SimPacket withCurrentAges(int commandId, PeerMessage message) {
-        Phrase phrase = phrases.get(keyOf(message));
+        Phrase phrase = cacheFor(message).get(message.type());
         if (phrase == null || !at(moment(phrase.said()), message).equals(phrase.said())) {
             phrase = learn(commandId, message);
         }
@@ -116,7 +116,7 @@ final class MessageCache {
                         heard,
                         bytes.length,
                         Trace.fingerprint(bytes, PeerPacketDecoder.HEADER_LENGTH));
-        phrases.put(keyOf(message), phrase);
+        cacheFor(message).put(message.type(), phrase);
         return phrase;
     }
 
