@@ -59,10 +59,8 @@ class ManualPromotionIT extends ProcedureScenario {
         cluster.sql(chosen, PROMOTE);
         client.awaitWrite();
         assertThat(cluster.primary()).isEqualTo(chosen);
-        assertThat(cluster.machines())
-                .anyMatch(host ->
-                        host.journal("pgwatchdog")
-                                .contains("is now the primary in the cluster record"));
+        assertThat(cluster.sh(chosen, "cat /var/lib/pgwatchdog/pgwatchdog-9000.record"))
+                .contains("primary=" + chosen);
         broken.forEach(
                 id -> cluster.sh(id, "chmod 700 " + FILES + "; pgwatchdog database follow " + id));
     }

@@ -526,7 +526,7 @@ final class Failover {
     private void adopt(Report primary) throws StepFailure {
         FullRecord next = record.adopting(primary);
         if (!record.mayAdopt(primary, names)
-                || !databases.records().replace(record, next).equals(next)) {
+                || !new RecordedPrimary(databases, cluster).enter(record, primary).equals(next)) {
             throw StepFailure.of(
                     "backend "
                             + primary.backend()

@@ -71,6 +71,12 @@ record RecordedPrimary(ClusterServers databases, Cluster cluster) implements Rec
                     .map(stored -> naming(stored, List.of(server.backend())))
                     .orElseGet(this::withoutRecord);
         }
+        FullRecord stored = enter(record, server);
+        return stored.base().isUnknown() ? withoutRecord() : naming(stored, List.of());
+    }
+
+    /// Stores this server as the primary, with the outcomes of [RecordStore#replace].
+    FullRecord enter(FullRecord record, Report server) {
         FullRecord next = record.adopting(server);
         FullRecord stored = databases.records().replace(record, next);
         if (stored.equals(next)) {
@@ -80,7 +86,7 @@ record RecordedPrimary(ClusterServers databases, Cluster cluster) implements Rec
                             + server.backend()
                             + " was promoted outside a failover, and is now the primary in the cluster record");
         }
-        return stored.base().isUnknown() ? withoutRecord() : naming(stored, List.of());
+        return stored;
     }
 
     private static Decision naming(FullRecord record, List<Integer> rejected) {

@@ -424,7 +424,7 @@ public final class Replication implements AutoCloseable {
             states = List.of();
             filling = null;
             pause = view.inTouch() ? WATCH : WATCH_CLOSELY;
-        } else if (hasSettled(view)) {
+        } else if (hasSettled(view) && cluster.view().primary() == view.primary()) {
             fillVacancy(view);
         } else {
             pause = WATCH_CLOSELY;
