@@ -109,6 +109,11 @@ public interface Cluster {
     /// once.
     default void shutdownProgressed(int backend) {}
 
+    /// Whether this leader has begun to replace the primary, which leads to [Replication#failOver]. Returns at once.
+    default boolean isReplacingPrimary() {
+        return false;
+    }
+
     /// Whether the local Pgpool-II is still being changed to use the cluster's primary. Returns at once.
     default boolean isPoolBehind() {
         return false;

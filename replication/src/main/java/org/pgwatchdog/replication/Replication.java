@@ -424,7 +424,7 @@ public final class Replication implements AutoCloseable {
             states = List.of();
             filling = null;
             pause = view.inTouch() ? WATCH : WATCH_CLOSELY;
-        } else if (hasSettled(view) && cluster.view().primary() == view.primary()) {
+        } else if (hasSettled(view) && isStillOpen(view)) {
             fillVacancy(view);
         } else {
             pause = WATCH_CLOSELY;
@@ -522,6 +522,11 @@ public final class Replication implements AutoCloseable {
                         && databases.records().local().isInUse();
         return (Outage.needsPromotion(primary) || isLostAlone)
                 && (!view.paused() || promotesByRecord() || cluster.isInMaintenance());
+    }
+
+    /// Asking the servers takes time. If the cluster's own failover has begun, it would terminate a primary that was promoted again.
+    private boolean isStillOpen(ClusterView vacant) {
+        return cluster.view().primary() == vacant.primary() && !cluster.isReplacingPrimary();
     }
 
     /// Whether a cluster with a record has lost the host of this backend.

@@ -396,6 +396,11 @@ final class NodeCluster implements Cluster, Nodes {
     }
 
     @Override
+    public boolean isReplacingPrimary() {
+        return bridge.isReplacingPrimary();
+    }
+
+    @Override
     public boolean isPoolBehind() {
         return bridge.isPoolBehind();
     }

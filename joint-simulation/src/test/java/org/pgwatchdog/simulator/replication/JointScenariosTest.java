@@ -229,6 +229,8 @@ final class JointScenariosTest extends ScenarioFixture {
         Runnable scenario =
                 () -> {
                     loseAAndBWithTheLastCommits();
+                    a.holdBack();
+                    a.start(true);
                     world.faults.powerOn(a);
                     await(a::isPrimary);
                 };
@@ -257,6 +259,7 @@ final class JointScenariosTest extends ScenarioFixture {
                     world.faults.powerOff(successor);
                     other.crash();
                     other.start(true);
+                    other.replayed = other.checkpoint;
                     run.pass(2 * FAILOVER);
                     world.faults.powerOn(successor);
                 });

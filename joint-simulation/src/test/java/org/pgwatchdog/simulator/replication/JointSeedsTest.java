@@ -62,10 +62,10 @@ final class JointSeedsTest {
 
     @ParameterizedTest
     @CsvSource({
-        "LETS_A_DIVERGED_STANDBY_CONNECT, 35",
-        "PROMOTES_AT_A_RECOVERY_TARGET, 61",
-        "PROMOTES_AT_A_DAMAGED_RECORD, 51",
-        "READS_ONLY_THE_RUNNING_SETTING, 131"
+        "LETS_A_DIVERGED_STANDBY_CONNECT, 102",
+        "PROMOTES_AT_A_RECOVERY_TARGET, 207",
+        "PROMOTES_AT_A_DAMAGED_RECORD, 64",
+        "READS_ONLY_THE_RUNNING_SETTING, 190"
     })
     void aLossOfRelease020IsCaught(Mutant mutant, long firstSeed) {
         Seeds.requireCaught(mutant, firstSeed, seed -> play(World.withWalFaults(seed, mutant)));
@@ -73,12 +73,12 @@ final class JointSeedsTest {
 
     @ParameterizedTest
     @CsvSource({
-        "LOSES_THE_RECORD_IN_A_POWER_FAILURE, 4",
+        "LOSES_THE_RECORD_IN_A_POWER_FAILURE, 11",
         "COMMITS_ALONE_WITHOUT_THE_RECORD, 3",
-        "IGNORES_THE_RECORD, 141",
+        "IGNORES_THE_RECORD, 167",
         "STORES_THE_RECORD_ON_ONE_HOST, 0",
-        "ADDS_A_STANDBY_WITHOUT_THE_RECORD, 38",
-        "DOES_NOT_WAIT_FOR_THE_CHECKPOINTER, 5"
+        "ADDS_A_STANDBY_WITHOUT_THE_RECORD, 54",
+        "DOES_NOT_WAIT_FOR_THE_CHECKPOINTER, 23"
     })
     void isCaught(Mutant mutant, long firstSeed) {
         Seeds.requireCaught(mutant, firstSeed, seed -> new JointRun(seed, mutant).run());

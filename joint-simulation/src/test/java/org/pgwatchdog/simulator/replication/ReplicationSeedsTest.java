@@ -29,7 +29,7 @@ final class ReplicationSeedsTest {
         "NEVER_REWINDS, 8",
         "ASKS_FOR_NO_SLOT, 28",
         "KEEPS_ALL_SLOTS, 0",
-        "TAKES_A_SHUTDOWN_FOR_A_CRASH, 4",
+        "TAKES_A_SHUTDOWN_FOR_A_CRASH, 9",
         "IGNORES_THE_LOSS_LIMIT, 47",
         "STARTS_A_FORMER_PRIMARY_WITH_THE_ARCHIVE, 43",
         "CUTS_NO_STANDBY_OFF, 63"

@@ -93,6 +93,10 @@ final class SimBridgedPool {
         return failingOver;
     }
 
+    boolean isReplacingPrimary() {
+        return engine.isReplacingPrimary();
+    }
+
     boolean isWatched(int backend) {
         return quarantined.contains(backend)
                 || statuses.filter(known -> known.states().get(backend) == BackendState.DOWN)

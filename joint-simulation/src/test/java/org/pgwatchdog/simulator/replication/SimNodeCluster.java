@@ -266,6 +266,11 @@ record SimNodeCluster(SimDaemon daemon) implements Cluster, EvidenceSource {
     }
 
     @Override
+    public boolean isReplacingPrimary() {
+        return node().bridge.isReplacingPrimary();
+    }
+
+    @Override
     public boolean leaderFollowsPrimary() {
         return world().followsPrimary;
     }

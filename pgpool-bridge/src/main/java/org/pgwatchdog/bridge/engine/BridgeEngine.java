@@ -91,6 +91,11 @@ public final class BridgeEngine {
         return reconciler.hasYetToUse(state.backends().primary());
     }
 
+    /// Whether this leader is carrying out a failover or switchover of the cluster's primary.
+    public boolean isReplacingPrimary() {
+        return execution.isReplacingPrimary();
+    }
+
     private boolean failsOver() {
         return !execution.isIdle();
     }

@@ -52,6 +52,10 @@ final class FailoverExecutor {
         return task == null && queue.isEmpty();
     }
 
+    boolean isReplacingPrimary() {
+        return isDetaching(state.backends().primary());
+    }
+
     void run(BridgeEvent.RunFailover order) {
         queue.add(new Order(order.operation(), order.resume(), false));
         next();

@@ -53,6 +53,7 @@ public final class PoolBridge implements AutoCloseable {
     private final Thread thread;
     private volatile boolean closed;
     private volatile boolean poolBehind;
+    private volatile boolean replacingPrimary;
     private volatile Consumer<PoolChange> beforeChange = _ -> {};
 
     /// Writes pgpool's status file, whose disk may hang. Only the latest status waits for its turn.
@@ -181,6 +182,11 @@ public final class PoolBridge implements AutoCloseable {
         return poolBehind;
     }
 
+    /// The result of [BridgeEngine#isReplacingPrimary] after the last step.
+    public boolean isReplacingPrimary() {
+        return replacingPrimary;
+    }
+
     private CompletionStage<Answer> enqueue(java.util.function.LongFunction<BridgeEvent> event) {
         long caller = lastCaller.incrementAndGet();
         CompletableFuture<Answer> answer = new CompletableFuture<>();
@@ -204,6 +210,7 @@ public final class PoolBridge implements AutoCloseable {
                 BridgeEvent next = event == null ? new BridgeEvent.Tick() : event;
                 List<BridgeAction> actions = engine.step(clock.get(), next);
                 poolBehind = engine.isPoolBehind();
+                replacingPrimary = engine.isReplacingPrimary();
                 actions.forEach(this::carryOut);
             } catch (InterruptedException _) {
                 return;
