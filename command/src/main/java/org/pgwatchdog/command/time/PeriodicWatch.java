@@ -108,9 +108,7 @@ public final class PeriodicWatch implements AutoCloseable {
         synchronized (this) {
             last = stopped;
         }
-        return last != null
-                && !Waits.completes(last.ended, limit)
-                && !Thread.currentThread().isInterrupted();
+        return last != null && Waits.isPendingAfter(last.ended, limit);
     }
 
     /// The looks from one start to the next stop. At any time, either a thread or the timer continues them.
@@ -124,7 +122,7 @@ public final class PeriodicWatch implements AutoCloseable {
 
         // Guarded by this.
         private @Nullable Thread thread;
-        private @Nullable Future<?> alarm;
+        private @Nullable Future<?> scheduled;
 
         Series(Runnable last, boolean keepsThread) {
             this.last = last;
@@ -161,9 +159,9 @@ public final class PeriodicWatch implements AutoCloseable {
         }
 
         private synchronized void resume() {
-            if (alarm != null) {
-                alarm.cancel(false);
-                alarm = null;
+            if (scheduled != null) {
+                scheduled.cancel(false);
+                scheduled = null;
                 dispatch();
             }
         }
@@ -178,7 +176,7 @@ public final class PeriodicWatch implements AutoCloseable {
                 return false;
             }
             thread = null;
-            alarm = scheduler.schedule(length, this::resume, Workers.OF_THIS_PROCESS::schedule);
+            scheduled = scheduler.schedule(length, this::resume, Workers.OF_THIS_PROCESS::schedule);
             return true;
         }
 

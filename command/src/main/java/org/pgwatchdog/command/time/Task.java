@@ -168,7 +168,7 @@ public final class Task<T> {
     ///
     /// @return true if it still runs after the whole limit
     public boolean outlasts(Duration limit) {
-        return !Waits.completes(result, limit) && !Thread.currentThread().isInterrupted();
+        return Waits.isPendingAfter(result, limit);
     }
 
     /// Interrupts the work, and returns at once. Work that has not begun yet begins with its interrupt status set.

@@ -82,6 +82,11 @@ public final class Waits {
         }
     }
 
+    /// Whether the future is still incomplete after the whole limit; false if this thread is interrupted.
+    static boolean isPendingAfter(CompletableFuture<?> future, Duration limit) {
+        return !completes(future, limit) && !Thread.currentThread().isInterrupted();
+    }
+
     /// Waits until the future has a result or has failed.
     ///
     /// @return whether it has; false also if this thread is interrupted

@@ -193,8 +193,7 @@ final class ChangeSources {
     }
 
     private boolean delaysPromotion(int backend) {
-        return state.settings().fenced()
-                && state.doesRecordApply()
+        return isAwaitedByFailover(backend)
                 && state.backends().primary() < 0
                 && state.backends().wantsAttached(backend)
                 && state.hindrance(detachment(backend, 0)).isEmpty();
