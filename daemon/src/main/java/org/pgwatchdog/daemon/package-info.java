@@ -2,7 +2,7 @@
 /// that depends on all modules of the service.
 ///
 /// `daemon.DatabaseServices` creates, connects, starts and closes the following services. They reach other nodes through
-/// `daemon.peer.PeerRequests`, which sends a request in docs/development/protocol/peer.md to one node or to several, and passes
+/// `daemon.peer.PeerRequests`, which sends a request (docs/development/protocol/peer.md) to one node or to several, and passes
 /// incoming requests to their handlers.
 ///
 /// | service | responsibility | called by | exists |

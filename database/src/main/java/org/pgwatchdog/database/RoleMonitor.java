@@ -55,7 +55,7 @@ final class RoleMonitor {
 
     /// @param timer wakes the thread that suspends
     /// @param list gets the servers that run as primaries
-    /// @param demotion ends suspended servers that somebody wants to stop
+    /// @param demotion terminates a suspended server that has received a shutdown request
     RoleMonitor(
             List<FencedServer> servers,
             Permit permit,
