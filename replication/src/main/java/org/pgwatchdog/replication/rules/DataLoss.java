@@ -7,6 +7,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.pgwatchdog.database.WalPosition;
 import org.pgwatchdog.replication.report.WalEnd;
 import org.pgwatchdog.replication.rules.Details.Flag;
 import org.pgwatchdog.replication.rules.Lineage.Relation;
@@ -135,13 +136,14 @@ record DataLoss(
                                         .collect(Collectors.joining(", and on ")));
     }
 
-    /// A damaged record does not show that the server was set back, so the WAL after it counts.
-    private boolean hasReachedBound(Report server) {
-        return record.bound()
-                .isReachedBy(
-                        WalEnd.isDamaged(server)
-                                ? WalEnd.truncated(server, WalEnd.of(server))
-                                : server);
+    /// A damaged record does not show that the server was set back, so the WAL after it counts. Its report ends at the damage, possibly
+    /// on an earlier timeline, so the timelines are taken from the most advanced standby, which has the same WAL.
+    private boolean hasReachedBound(Report complete) {
+        if (!WalEnd.isDamaged(complete)) {
+            return record.bound().isReachedBy(complete);
+        }
+        WalPosition end = WalEnd.positionAt(furthest, WalEnd.of(complete).offset());
+        return record.bound().isReachedBy(WalEnd.truncated(furthest, end));
     }
 
     /// The servers' numbers can be misleading. For example, a copy of B has confirmed commits under the name of B.
