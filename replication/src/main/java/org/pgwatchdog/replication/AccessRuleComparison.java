@@ -4,6 +4,7 @@ import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import org.pgwatchdog.replication.advice.HostWording;
 import org.pgwatchdog.replication.fitness.FindingKind;
 import org.pgwatchdog.replication.hba.HbaRule;
 import org.pgwatchdog.replication.hba.HbaRule.Name;
@@ -15,7 +16,7 @@ import org.pgwatchdog.replication.rules.HostFinding;
 ///
 /// @param user `replication_user`
 /// @param hosts the addresses of the backends' hosts
-record AccessRuleComparison(String user, Set<InetAddress> hosts) {
+record AccessRuleComparison(String user, Set<InetAddress> hosts, HostWording host) {
     List<HostFinding> between(ServerProfile primary, ServerProfile local) {
         if (primary.accessRules().isEmpty()) {
             return List.of(
@@ -31,7 +32,9 @@ record AccessRuleComparison(String user, Set<InetAddress> hosts) {
             return List.of(
                     FindingKind.INCONCLUSIVE
                             .onHost(
-                                    "pg_hba.conf was not compared, because the rules of this host could not be read",
+                                    "pg_hba.conf was not compared, because the rules of "
+                                            + host.inCause()
+                                            + " could not be read",
                                     "compare the files yourself")
                             .about(ConfigurationCopy.HBA));
         }
@@ -39,14 +42,16 @@ record AccessRuleComparison(String user, Set<InetAddress> hosts) {
                 ConfigurationCopy.HBA,
                 local.value("hba_file"),
                 lines(primary.accessRules().get()),
-                lines(local.accessRules().get()));
+                lines(local.accessRules().get()),
+                host);
     }
 
     /// Compares the rules of one file.
     ///
     /// @param path the file on this host
     static List<HostFinding> between(
-            String name, String path, List<String> theirs, List<String> ours) {
+            String name, String path, List<String> theirs, List<String> ours, HostWording host) {
+        String file = name + " on " + host.inCause();
         String reload =
                 ", and reload PostgreSQL; or run pgwatchdog database apply-rules on the host whose rules are right";
         List<HostFinding> found = new ArrayList<>();
@@ -54,10 +59,7 @@ record AccessRuleComparison(String user, Set<InetAddress> hosts) {
             found.add(
                     FindingKind.HOST_DIFFERS
                             .onHost(
-                                    name
-                                            + " on this host lacks the primary's rule \""
-                                            + line
-                                            + "\"",
+                                    file + " lacks the primary's rule \"" + line + "\"",
                                     "add it to " + path + " at the same position" + reload)
                             .about(name));
         }
@@ -65,8 +67,8 @@ record AccessRuleComparison(String user, Set<InetAddress> hosts) {
             found.add(
                     FindingKind.HOST_DIFFERS
                             .onHost(
-                                    name
-                                            + " on this host has the rule \""
+                                    file
+                                            + " has the rule \""
                                             + line
                                             + "\", which the primary lacks",
                                     "remove it from " + path + " or add it on the primary" + reload)
@@ -76,8 +78,8 @@ record AccessRuleComparison(String user, Set<InetAddress> hosts) {
             found.add(
                     FindingKind.HOST_DIFFERS
                             .onHost(
-                                    name
-                                            + " on this host has the primary's rules in a different order, and the first matching rule applies",
+                                    file
+                                            + " has the primary's rules in a different order, and the first matching rule applies",
                                     "use the primary's order in " + path + reload)
                             .about(name));
         }

@@ -10,6 +10,7 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.pgwatchdog.replication.ServerProfile.Setting;
+import org.pgwatchdog.replication.advice.HostWording;
 import org.pgwatchdog.replication.fitness.FindingKind;
 import org.pgwatchdog.replication.hba.HbaRule;
 import org.pgwatchdog.replication.rules.HostFinding;
@@ -22,14 +23,16 @@ record ConfigurationPair(
         ServerProfile primary,
         ServerProfile local,
         Optional<ConfigurationCopy> primaryFiles,
-        ConfigurationCopy localFiles) {
+        ConfigurationCopy localFiles,
+        HostWording host) {
 
     /// Where a session hides a value on either server, the files of both are compared.
     static ConfigurationPair of(
             ServerProfile primary,
             ServerProfile local,
             Optional<ConfigurationCopy> primaryFiles,
-            ConfigurationCopy localFiles) {
+            ConfigurationCopy localFiles,
+            HostWording host) {
         Map<String, Setting> theirs = new TreeMap<>(primary.settings());
         Map<String, Setting> ours = new TreeMap<>(local.settings());
         primaryFiles.ifPresent(files ->
@@ -52,7 +55,8 @@ record ConfigurationPair(
                 primary.with(theirs).withQuotesOf(hasTexts ? theirText.get() : ""),
                 local.with(ours).withQuotesOf(hasTexts ? ourText.get() : ""),
                 primaryFiles,
-                localFiles);
+                localFiles,
+                host);
     }
 
     private static String spelling(Setting setting) {
@@ -70,7 +74,7 @@ record ConfigurationPair(
     ///
     /// @param planned the values that `setup` is about to write on this host
     SettingComparison settings(Map<String, String> planned) {
-        return new SettingComparison(primary, local, planned);
+        return new SettingComparison(primary, local, planned, host);
     }
 
     /// The differences of the parameters. An intended one remains only if the standby would not work.
@@ -90,7 +94,7 @@ record ConfigurationPair(
         List<HostFinding> found = new ArrayList<>();
         if (!isIntended(ConfigurationCopy.HBA)) {
             List<HostFinding> parsed =
-                    new AccessRuleComparison(plan.user(), PrimaryComparison.addresses(plan))
+                    new AccessRuleComparison(plan.user(), PrimaryComparison.addresses(plan), host)
                             .between(primary, local.withRules(plannedRules));
             boolean compared =
                     parsed.stream().noneMatch(one -> one.kind() == FindingKind.INCONCLUSIVE);
@@ -136,7 +140,7 @@ record ConfigurationPair(
                                 .map(rules)
                                 .map(ours ->
                                         AccessRuleComparison.between(
-                                                file, local.value(parameter), theirs, ours)));
+                                                file, local.value(parameter), theirs, ours, host)));
     }
 
     /// Names what was not compared because the primary has stored no copy.

@@ -14,6 +14,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.pgwatchdog.command.shell.ShellWord;
 import org.pgwatchdog.replication.ServerProfile.Source;
+import org.pgwatchdog.replication.advice.HostWording;
 import org.pgwatchdog.replication.fitness.FindingKind;
 import org.pgwatchdog.replication.rules.HostFinding;
 
@@ -65,6 +66,7 @@ final class HostRequirements {
 
     private final Map<String, String> tablespaces = new TreeMap<>();
     private final List<String> databases = new ArrayList<>();
+    private final HostWording host;
 
     /// Each of these maps a name to the first database that needs it.
     private final Map<String, String> databaseLocales = new TreeMap<>();
@@ -73,7 +75,8 @@ final class HostRequirements {
     private final Map<String, String> extensions = new TreeMap<>();
 
     /// Reads the catalogs that all databases of the primary share.
-    HostRequirements(Source primary) throws IOException {
+    HostRequirements(Source primary, HostWording host) throws IOException {
+        this.host = host;
         primary.rows(2, TABLESPACES).forEach(row -> tablespaces.put(row.get(0), row.get(1)));
         for (List<String> row : primary.rows(4, DATABASES)) {
             databaseLocales.putIfAbsent(row.get(1), row.get(0));
@@ -112,13 +115,17 @@ final class HostRequirements {
                 found.add(
                         FindingKind.STANDBY_WOULD_FAIL.onHost(
                                 subject
-                                        + " does not exist on this host, or PostgreSQL's user cannot reach it",
+                                        + " does not exist on "
+                                        + host.inCause()
+                                        + ", or PostgreSQL's user cannot reach it",
                                 "mount its volume if it has one, then run: install -d -o postgres -g postgres -m 700 "
                                         + ShellWord.of(location)));
             } else if (!Files.isWritable(directory) || !Files.isReadable(directory)) {
                 found.add(
                         FindingKind.STANDBY_WOULD_FAIL.onHost(
-                                subject + " is not writable for PostgreSQL's user on this host",
+                                subject
+                                        + " is not writable for PostgreSQL's user on "
+                                        + host.inCause(),
                                 "make sure that its volume is writable, then run: chown postgres: %1$s && chmod 700 %1$s"
                                         .formatted(ShellWord.of(location))));
             } else if (!entries(directory, "PG_" + version + "_*").isEmpty()
@@ -180,8 +187,8 @@ final class HostRequirements {
             if (!available.contains(name)) {
                 found.add(
                         FindingKind.SOFTWARE_MISSING.onHost(
-                                "the extension %s of the database %s is not installed on this host, so queries that use it would fail here"
-                                        .formatted(name, database),
+                                "the extension %s of the database %s is not installed on %s, so queries that use it would fail here"
+                                        .formatted(name, database, host.inCause()),
                                 "install the package that provides it for PostgreSQL " + version));
             }
         });
@@ -193,7 +200,7 @@ final class HostRequirements {
         return rows.stream().map(List::getFirst).collect(Collectors.toCollection(TreeSet::new));
     }
 
-    private static List<HostFinding> missingLibraries(Source local, SettingComparison settings)
+    private List<HostFinding> missingLibraries(Source local, SettingComparison settings)
             throws IOException {
         String libdir = local.row(4, LIBDIR).getFirst();
         List<HostFinding> found = new ArrayList<>();
@@ -209,10 +216,11 @@ final class HostRequirements {
                     found.add(
                             (isLoaded ? FindingKind.STANDBY_WOULD_FAIL : FindingKind.HOST_DIFFERS)
                                     .onHost(
-                                            "the library %s in the primary's %s is not installed on this host%s"
+                                            "the library %s in the primary's %s is not installed on %s%s"
                                                     .formatted(
                                                             library,
                                                             parameter,
+                                                            host.inCause(),
                                                             isLoaded
                                                                     ? ", so the standby would fail to load it"
                                                                     : ""),
@@ -271,10 +279,12 @@ final class HostRequirements {
                                         ? FindingKind.STANDBY_WOULD_FAIL
                                         : FindingKind.HOST_DIFFERS)
                                 .onHost(
-                                        "the locale %s of %s is not installed on this host"
-                                                .formatted(locale, uses.get(locale)),
+                                        "the locale %s of %s is not installed on %s"
+                                                .formatted(
+                                                        locale, uses.get(locale), host.inCause()),
                                         "install it (Debian: dpkg-reconfigure locales; RHEL: a glibc-langpack package),"
-                                                + " and restart PostgreSQL on this host"))
+                                                + " and restart PostgreSQL on "
+                                                + host.inRemedy()))
                 .toList();
     }
 }

@@ -19,6 +19,7 @@ import org.pgwatchdog.command.time.TimeLimit;
 import org.pgwatchdog.database.LocalServer;
 import org.pgwatchdog.replication.ReplicationPlan.Member;
 import org.pgwatchdog.replication.ServerProfile.Source;
+import org.pgwatchdog.replication.advice.HostWording;
 import org.pgwatchdog.replication.fitness.FindingKind;
 import org.pgwatchdog.replication.hba.OwnHostAlias;
 import org.pgwatchdog.replication.inspection.HostComparison;
@@ -98,7 +99,7 @@ public record PrimaryComparison(Member primary, List<Difference> differences) {
         try (Sql sql = session(plan, primary, ReplicationPlan.DATABASE)) {
             theirs = ServerProfile.read(source(sql));
             files = ConfigurationCopy.stored(source(sql));
-            requirements = new HostRequirements(source(sql));
+            requirements = new HostRequirements(source(sql), HostWording.LOCAL);
         }
         List<HostFinding> found =
                 new ArrayList<>(
@@ -117,7 +118,9 @@ public record PrimaryComparison(Member primary, List<Difference> differences) {
             return new HostComparison(primary, found);
         }
         readDatabases(plan, primary, requirements, time).ifPresent(found::add);
-        var pair = ConfigurationPair.of(theirs, ours, files, ConfigurationCopy.ofFiles(local));
+        var pair =
+                ConfigurationPair.of(
+                        theirs, ours, files, ConfigurationCopy.ofFiles(local), HostWording.LOCAL);
         found.addAll(requirements.missingSoftware(local, pair.settings(planned)));
         found.addAll(pair.settingDifferences(planned));
         found.addAll(pair.ruleDifferences(plan, plannedRules));

@@ -10,6 +10,7 @@ import org.pgwatchdog.command.time.TimeLimit;
 import org.pgwatchdog.database.LocalServer;
 import org.pgwatchdog.replication.ServerProfile.Setting;
 import org.pgwatchdog.replication.ServerProfile.Source;
+import org.pgwatchdog.replication.advice.HostWording;
 import org.pgwatchdog.replication.rules.HostFinding;
 
 /// What a joining host takes over from the cluster's primary.
@@ -42,7 +43,8 @@ public record PrimaryConfiguration(
                             theirs,
                             ServerProfile.readInBatch(local),
                             ConfigurationCopy.stored(remote),
-                            ConfigurationCopy.ofFiles(local));
+                            ConfigurationCopy.ofFiles(local),
+                            HostWording.LOCAL);
             Path identFile = Path.of(pair.local().value("ident_file"));
             Optional<String> hba =
                     rules(pair, ConfigurationCopy.HBA, Path.of(pair.local().value("hba_file")))

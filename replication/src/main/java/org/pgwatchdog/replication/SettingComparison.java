@@ -9,6 +9,7 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 import org.pgwatchdog.replication.ServerProfile.Origin;
 import org.pgwatchdog.replication.ServerProfile.Setting;
+import org.pgwatchdog.replication.advice.HostWording;
 import org.pgwatchdog.replication.fitness.FindingKind;
 import org.pgwatchdog.replication.rules.Details;
 import org.pgwatchdog.replication.rules.HostFinding;
@@ -18,7 +19,8 @@ import org.pgwatchdog.replication.rules.HostFinding;
 /// The first base backup brings the primary's `postgresql.auto.conf`, and the host keeps its other configuration files.
 ///
 /// @param planned the values that `setup` is about to write on this host, by parameter
-record SettingComparison(ServerProfile primary, ServerProfile local, Map<String, String> planned) {
+record SettingComparison(
+        ServerProfile primary, ServerProfile local, Map<String, String> planned, HostWording host) {
     /// Parameters that describe a host, that only a standby needs, or that pgwatchdog manages.
     private static final Pattern OF_HOST =
             Pattern.compile(
@@ -81,8 +83,8 @@ record SettingComparison(ServerProfile primary, ServerProfile local, Map<String,
         if (isNeededFile && !Files.isReadable(file)) {
             return Optional.of(
                     FindingKind.STANDBY_WOULD_FAIL.onHost(
-                            copied + ", but PostgreSQL cannot read that file on this host",
-                            "install " + file + " on this host"));
+                            copied + ", but PostgreSQL cannot read that file on " + host.inCause(),
+                            "install " + file + " on " + host.inRemedy()));
         }
         return Optional.empty();
     }
@@ -103,8 +105,8 @@ record SettingComparison(ServerProfile primary, ServerProfile local, Map<String,
             return Optional.of(
                     FindingKind.STANDBY_WOULD_FAIL
                             .onHost(
-                                    "%s is %s on this host and %s on the primary, but a standby needs at least the primary's value"
-                                            .formatted(name, text, theirs.text()),
+                                    "%s is %s on %s and %s on the primary, but a standby needs at least the primary's value"
+                                            .formatted(name, text, host.inCause(), theirs.text()),
                                     assign(name, theirs))
                             .about(name));
         }
@@ -115,7 +117,9 @@ record SettingComparison(ServerProfile primary, ServerProfile local, Map<String,
                                     : FindingKind.SETTINGS_DIFFER)
                             .onHost(
                                     name
-                                            + " was set with ALTER SYSTEM on this host, but the base backup replaces postgresql.auto.conf",
+                                            + " was set with ALTER SYSTEM on "
+                                            + host.inCause()
+                                            + ", but the base backup replaces postgresql.auto.conf",
                                     "move the parameter to %s, run ALTER SYSTEM RESET %s, and reload PostgreSQL"
                                             .formatted(local.value("config_file"), name))
                             .about(name));
@@ -136,8 +140,8 @@ record SettingComparison(ServerProfile primary, ServerProfile local, Map<String,
         return Optional.of(
                 FindingKind.SETTINGS_DIFFER
                         .onHost(
-                                "%s is '%s' on this host and '%s' on the primary"
-                                        .formatted(name, text, theirs.text()),
+                                "%s is '%s' on %s and '%s' on the primary"
+                                        .formatted(name, text, host.inCause(), theirs.text()),
                                 assign(name, theirs))
                         .about(name));
     }
@@ -146,7 +150,10 @@ record SettingComparison(ServerProfile primary, ServerProfile local, Map<String,
         if (theirs.value().isEmpty() == ours.value().isEmpty()) {
             return FindingKind.SETTINGS_DIFFER
                     .onHost(
-                            name + " has another value on this host than on the primary",
+                            name
+                                    + " has another value on "
+                                    + host.inCause()
+                                    + " than on the primary",
                             "use the same value on both hosts, or add the name to "
                                     + ConfigurationCopy.INTENDED)
                     .about(name);
@@ -155,8 +162,10 @@ record SettingComparison(ServerProfile primary, ServerProfile local, Map<String,
                 .onHost(
                         name
                                 + (ours.value().isEmpty()
-                                        ? " is set on the primary, but not on this host"
-                                        : " is set on this host, but not on the primary"),
+                                        ? " is set on the primary, but not on " + host.inCause()
+                                        : " is set on "
+                                                + host.inCause()
+                                                + ", but not on the primary"),
                         "set it on both hosts or on neither, and " + activation(theirs))
                 .about(name);
     }
@@ -165,8 +174,9 @@ record SettingComparison(ServerProfile primary, ServerProfile local, Map<String,
         Setting ours = local.settings().get(name);
         boolean overridesFile =
                 !awaitsCopy() && ours != null && ours.origin() == Origin.ALTER_SYSTEM;
-        return "on this host, set %s = '%s' %s, and %s"
+        return "on %s, set %s = '%s' %s, and %s"
                 .formatted(
+                        host.inRemedy(),
                         name,
                         theirs.text().replace("'", "''"),
                         overridesFile ? "with ALTER SYSTEM" : "in " + local.value("config_file"),

@@ -11,6 +11,7 @@ import java.util.stream.Stream;
 import org.pgwatchdog.command.shell.ShellWord;
 import org.pgwatchdog.command.time.TimeLimit;
 import org.pgwatchdog.replication.ServerProfile.Source;
+import org.pgwatchdog.replication.advice.HostWording;
 import org.pgwatchdog.replication.fitness.FindingKind;
 import org.pgwatchdog.replication.hba.HbaFile;
 import org.pgwatchdog.replication.hba.HbaRule;
@@ -48,13 +49,15 @@ record SuccessorComparison(
             Source remote = PrimaryComparison.source(session);
             ServerProfile theirs = ServerProfile.read(remote);
             ServerProfile ours = ServerProfile.read(owner);
-            HostRequirements needs = new HostRequirements(remote);
+            HostWording host = HostWording.ofBackend(backend);
+            HostRequirements needs = new HostRequirements(remote, host);
             var pair =
                     ConfigurationPair.of(
                             theirs,
                             ours,
                             ConfigurationCopy.stored(remote),
-                            ConfigurationCopy.ofFiles(owner));
+                            ConfigurationCopy.ofFiles(owner),
+                            host);
             List<HostFinding> found = new ArrayList<>(access(pair, needs.databases()));
             Optional<HostFinding> unread =
                     PrimaryComparison.readDatabases(
@@ -75,7 +78,7 @@ record SuccessorComparison(
                             StatusQueries.SETTINGS.stream()
                                     .noneMatch(name -> name.equals(one.subject())))
                     .forEach(one -> found.add(withCommand(one, pair)));
-            return found.stream().map(this::forOtherHosts).toList();
+            return found.stream().map(one -> one.onBackend(backend)).toList();
         }
     }
 
@@ -113,7 +116,8 @@ record SuccessorComparison(
                     .toList();
         }
         if (theirs.accessRules().isEmpty() || ours.accessRules().isEmpty()) {
-            return new AccessRuleComparison(plan.user(), PrimaryComparison.addresses(plan))
+            return new AccessRuleComparison(
+                            plan.user(), PrimaryComparison.addresses(plan), pair.host())
                     .between(theirs, ours);
         }
         return List.of(
@@ -144,14 +148,5 @@ record SuccessorComparison(
                                 List.of(row.getLast().split("\n", -1)),
                                 databases,
                                 clients.addresses().stream().map(OwnHostAlias::sourceOf).toList()));
-    }
-
-    private HostFinding forOtherHosts(HostFinding finding) {
-        return finding.onBackend(backend)
-                .withText(
-                        finding.trouble()
-                                .cause()
-                                .replace("this host", "the host of backend " + backend),
-                        finding.trouble().remedy().replace("this host", "that host"));
     }
 }

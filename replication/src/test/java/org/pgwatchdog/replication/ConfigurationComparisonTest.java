@@ -12,6 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.pgwatchdog.replication.Difference.Severity;
 import org.pgwatchdog.replication.ServerProfile.Origin;
 import org.pgwatchdog.replication.ServerProfile.Setting;
+import org.pgwatchdog.replication.advice.HostWording;
 import org.pgwatchdog.replication.hba.HbaFile;
 import org.pgwatchdog.replication.hba.HbaRule;
 import org.pgwatchdog.replication.rules.HostFinding;
@@ -54,7 +55,7 @@ class ConfigurationComparisonTest {
         ServerProfile local = profile("new", Map.of("ssl", file("on")));
         ServerProfile primary =
                 profile("primary", Map.of("ssl_key_file", altered("/missing/server.key")));
-        assertThat(new SettingComparison(primary, local, Map.of()).differences())
+        assertThat(new SettingComparison(primary, local, Map.of(), HostWording.LOCAL).differences())
                 .extracting(one -> one.trouble().remedy())
                 .containsExactly("install /missing/server.key on this host");
     }
@@ -131,7 +132,8 @@ class ConfigurationComparisonTest {
     }
 
     private static List<HostFinding> rules(List<String> primary, List<String> local) {
-        return new AccessRuleComparison("pgwatchdog", Set.of(InetAddress.ofLiteral("192.0.2.1")))
+        return new AccessRuleComparison(
+                        "pgwatchdog", Set.of(InetAddress.ofLiteral("192.0.2.1")), HostWording.LOCAL)
                 .between(withRules(primary), withRules(local));
     }
 
@@ -156,7 +158,8 @@ class ConfigurationComparisonTest {
         return new SettingComparison(
                         profile("primary", Map.of(name, primary)),
                         profile(localId, Map.of(name, local)),
-                        planned)
+                        planned,
+                        HostWording.LOCAL)
                 .differences();
     }
 
