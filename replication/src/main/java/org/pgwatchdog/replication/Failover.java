@@ -15,6 +15,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.pgwatchdog.command.scheduling.Scheduler;
 import org.pgwatchdog.command.time.TimeLimit;
 import org.pgwatchdog.command.time.Waits;
+import org.pgwatchdog.replication.advice.Obstacle;
 import org.pgwatchdog.replication.epoch.Choice;
 import org.pgwatchdog.replication.epoch.Epoch;
 import org.pgwatchdog.replication.epoch.FullRecord;
@@ -25,7 +26,6 @@ import org.pgwatchdog.replication.rules.ClusterRecord;
 import org.pgwatchdog.replication.rules.ClusterView;
 import org.pgwatchdog.replication.rules.Details;
 import org.pgwatchdog.replication.rules.FailoverLimits;
-import org.pgwatchdog.replication.rules.MaintenanceMode;
 import org.pgwatchdog.replication.rules.Report;
 import org.pgwatchdog.replication.rules.Succession;
 
@@ -135,7 +135,7 @@ final class Failover {
             }
             boolean hopeless =
                     (needsBackendChange(step) && !mayAttach)
-                            || step.equals(new Succession.Step.Wait(MaintenanceMode.OBSTACLE));
+                            || succession.obstacle().kind() == Obstacle.Kind.MAINTENANCE;
             boolean late = !isOwed(step, taken) && Polling.since(start).compareTo(limit) > 0;
             if (hopeless || late || Thread.currentThread().isInterrupted()) {
                 onlyNeedsTime = late && !hopeless && awaitsProgress(initial);
@@ -188,10 +188,10 @@ final class Failover {
 
     /// Whether the failover can continue only after a backend has been attached or detached.
     private boolean needsBackendChange(Succession.Step step) {
+        Obstacle wait = succession.obstacle();
         return step instanceof Succession.Step.Attach
-                || names.keySet().stream()
-                        .anyMatch(id ->
-                                Succession.awaitsDetachment(step, id) && !cluster.isHostAlive(id));
+                || (wait.kind() == Obstacle.Kind.SILENT_SUCCESSOR
+                        && !cluster.isHostAlive(wait.backend()));
     }
 
     /// Whether a step is executed even after the time limit. A CutOff always is, because [Succession] counts it as

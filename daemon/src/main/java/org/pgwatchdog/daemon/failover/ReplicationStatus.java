@@ -9,6 +9,7 @@ import java.util.Set;
 import org.pgwatchdog.command.progress.StepProgress;
 import org.pgwatchdog.daemon.json.JsonOut;
 import org.pgwatchdog.daemon.status.HistoryEntry;
+import org.pgwatchdog.replication.advice.Obstacle;
 import org.pgwatchdog.replication.rules.Details;
 import org.pgwatchdog.replication.rules.Forecast;
 import org.pgwatchdog.replication.rules.MaintenanceMode;
@@ -64,7 +65,7 @@ public record ReplicationStatus(
     /// Whether this node or the node of any backend is in maintenance mode.
     public boolean isInMaintenance() {
         return MaintenanceMode.isReported(reports)
-                || forecast.filter(it -> it.obstacle().startsWith(StatusAdvice.MAINTENANCE))
+                || forecast.filter(it -> it.obstacle().startsWith(Obstacle.MAINTENANCE.cause()))
                         .isPresent();
     }
 

@@ -5,6 +5,8 @@ import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.pgwatchdog.core.model.NodeId;
+import org.pgwatchdog.replication.advice.Obstacle;
+import org.pgwatchdog.replication.report.RepairCommand;
 import org.pgwatchdog.replication.rules.ClusterView;
 import org.pgwatchdog.replication.rules.Forecast;
 import org.pgwatchdog.replication.rules.MaintenanceMode;
@@ -17,8 +19,6 @@ import org.pgwatchdog.replication.rules.Trouble;
 /// @param missingNodes the nodes that this node cannot reach
 record StatusAdvice(
         List<Report> reports, ClusterView view, int recordedPrimary, List<NodeId> missingNodes) {
-    /// How the obstacle of maintenance mode begins, whatever advice follows.
-    static final String MAINTENANCE = "maintenance mode is on";
 
     /// A node without a leader knows of no primary, although the other nodes may have one.
     private boolean lacksPrimary() {
@@ -95,20 +95,16 @@ record StatusAdvice(
         }
         return text.replace(
                 MaintenanceMode.OBSTACLE,
-                MAINTENANCE
+                Obstacle.MAINTENANCE.cause()
                         + "; to end it, first "
                         + choice
                         + " and run: pgwatchdog maintenance off --force");
     }
 
-    /// The report, with a note if its remedy needs a primary. `database follow` can start a stopped server without one.
+    /// The report, with a note if its remedy needs a primary.
     Report adapt(Report report) {
         Trouble trouble = report.trouble();
-        boolean needsPrimary =
-                trouble.remedy().contains("database copy")
-                        || (trouble.remedy().contains("database follow")
-                                && trouble.code() != Trouble.Code.STOPPED);
-        return needsPrimary && lacksPrimary()
+        return RepairCommand.needsPrimary(trouble.code()) && lacksPrimary()
                 ? report.with(
                         new Trouble(
                                 trouble.code(),

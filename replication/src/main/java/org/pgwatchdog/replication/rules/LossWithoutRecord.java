@@ -3,6 +3,7 @@ package org.pgwatchdog.replication.rules;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.pgwatchdog.replication.advice.Obstacle;
 import org.pgwatchdog.replication.report.WalEnd;
 import org.pgwatchdog.replication.rules.Lineage.Relation;
 import org.pgwatchdog.replication.rules.Report.State;
@@ -11,7 +12,7 @@ import org.pgwatchdog.replication.rules.Report.State;
 /// replication, and if the operator manages `synchronous_standby_names`.
 record LossWithoutRecord(DataLoss loss) {
     /// Why no standby may be promoted while the last primary is unknown; empty if none of these servers can have been that primary.
-    Optional<String> unknownPrimaryAmong(List<Report> uncompared, FailoverLimits limits) {
+    Optional<Obstacle> unknownPrimaryAmong(List<Report> uncompared, FailoverLimits limits) {
         return uncompared.stream()
                 .filter(one -> !one.is(State.EMPTY) || mayHaveBeenPrimary(one))
                 .filter(one ->
@@ -22,11 +23,12 @@ record LossWithoutRecord(DataLoss loss) {
                 .map(LossWithoutRecord::objectionTo);
     }
 
-    private static String objectionTo(Report one) {
-        return one.is(State.STANDBY)
-                ? Succession.cannotBePromoted(one, Fitness.whyNotComparable(one))
-                        + (WalEnd.isDamaged(one) ? Succession.FORCE : "")
-                : Succession.mayBePrimary(one);
+    private static Obstacle objectionTo(Report one) {
+        if (!one.is(State.STANDBY)) {
+            return Obstacle.silentPrimary(one.backend());
+        }
+        String cause = Succession.cannotBePromoted(one, Fitness.whyNotComparable(one));
+        return WalEnd.isDamaged(one) ? Obstacle.possibleLoss(cause) : Obstacle.of(cause);
     }
 
     /// Whether a server with an empty data directory may have been the last primary. The directory can be the mount

@@ -21,7 +21,7 @@ public final class MaintenanceMode {
         return reports.stream().anyMatch(one -> one.has(Details.Flag.MAINTENANCE));
     }
 
-    /// Returns the step that replaces a failover. The last primary is attached when it runs again. No other server is
+    /// Returns the step that replaces a failover, if any. The last primary is attached when it runs again. No other server is
     /// attached as the primary.
     ///
     /// For example, the operator stops the primary A and runs `initdb` on the host of B. B is now the only running
@@ -29,12 +29,15 @@ public final class MaintenanceMode {
     /// and C.
     ///
     /// @param last the last primary; negative if it is unknown
-    static Step insteadOfFailover(ClusterView view, Collection<Report> reports, int last) {
+    static Optional<Step> insteadOfFailover(
+            ClusterView view, Collection<Report> reports, int last) {
         List<Integer> primaries = primaries(reports);
         if (primaries.size() == 1 && view.isAttached(primaries.getFirst())) {
-            return new Step.Done(primaries.getFirst());
+            return Optional.of(new Step.Done(primaries.getFirst()));
         }
-        return primaries.equals(List.of(last)) ? new Step.Attach(last) : new Step.Wait(OBSTACLE);
+        return primaries.equals(List.of(last))
+                ? Optional.of(new Step.Attach(last))
+                : Optional.empty();
     }
 
     /// Why the mode should not end now; empty if exactly one server runs as a primary.

@@ -108,7 +108,7 @@ public final class Rehearsal {
                 case Step.Done(int backend) -> successor = backend;
                 case Step.Promote(int backend) -> successor = backend;
                 case Step.Attach(int backend) -> successor = backend;
-                case Step.Wait(String reason) -> obstacle = reason.replace(Succession.FORCE, "");
+                case Step.Wait _ -> obstacle = succession.obstacle().prediction();
                 case Step.Demote(int backend) ->
                         reports.put(backend, report(backend).with(State.STANDBY));
                 case Step.CutOff(List<Integer> backends) -> backends.forEach(this::cutOff);

@@ -3,6 +3,7 @@ package org.pgwatchdog.replication.rules;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.pgwatchdog.replication.advice.Obstacle;
 import org.pgwatchdog.replication.epoch.Epoch;
 import org.pgwatchdog.replication.epoch.Promotions;
 
@@ -19,27 +20,27 @@ record Replacement(Promotions promotions, List<Report> strays) {
     }
 
     /// Why the cluster must not continue from this standby; empty if it may.
-    Optional<String> objection(Report furthest) {
+    Optional<Obstacle> objection(Report furthest) {
         Epoch epoch = promotions.epoch();
         if (!epoch.isReachedBy(furthest)) {
             return Optional.of(
-                    "backend "
-                            + epoch.primary()
-                            + " was chosen as the primary with the WAL up to "
-                            + epoch.required()
-                            + ", but the most advanced standby, backend "
-                            + furthest.backend()
-                            + ", lacks some of that WAL"
-                            + Succession.FORCE);
+                    Obstacle.possibleLoss(
+                            "backend "
+                                    + epoch.primary()
+                                    + " was chosen as the primary with the WAL up to "
+                                    + epoch.required()
+                                    + ", but the most advanced standby, backend "
+                                    + furthest.backend()
+                                    + ", lacks some of that WAL"));
         }
         return incomplete()
                 .filter(id -> !epoch.provesNoCommitOn(id))
                 .findFirst()
                 .map(id ->
-                        "backend "
-                                + id
-                                + " was promoted before it had replayed all required WAL, and may have acknowledged commits since;"
-                                + " to choose the server whose data is kept, run: pgwatchdog database promote --force --to BACKEND");
+                        Obstacle.divergedHistories(
+                                "backend "
+                                        + id
+                                        + " was promoted before it had replayed all required WAL, and may have acknowledged commits since"));
     }
 
     private Stream<Integer> incomplete() {

@@ -2,6 +2,7 @@ package org.pgwatchdog.replication.rules;
 
 import java.util.Map;
 import java.util.Optional;
+import org.pgwatchdog.replication.advice.Obstacle;
 import org.pgwatchdog.replication.rules.Report.State;
 import org.pgwatchdog.replication.rules.Trouble.Code;
 
@@ -47,13 +48,14 @@ public final class Rollback {
 
     /// The choice that an operator has to make before the cluster can have a primary again; empty if there is none.
     public static Optional<String> openChoice(ClusterRecord record) {
-        int primary = record.primary();
+        return obstacle(record).map(Obstacle::text);
+    }
+
+    static Optional<Obstacle> obstacle(ClusterRecord record) {
+        String cause =
+                " was set back to an earlier state and has run as the primary since, so it and the standbys may each have commits that the other lacks";
         return record.isPrimaryForked()
-                ? Optional.of(
-                        "backend "
-                                + primary
-                                + " was set back to an earlier state and has run as the primary since, so it and the standbys"
-                                + " may each have commits that the other lacks; to choose the server whose data is kept, run: pgwatchdog database promote --force --to BACKEND")
+                ? Optional.of(Obstacle.divergedHistories("backend " + record.primary() + cause))
                 : Optional.empty();
     }
 
@@ -76,10 +78,7 @@ public final class Rollback {
                         && !record.isPrimaryForked()
                         && !record.bound().isReachedBy(server);
         return lacks && !maintenance
-                ? new Trouble(
-                        Code.SET_BACK,
-                        cause,
-                        "to accept the loss, run: pgwatchdog database promote --force")
+                ? new Trouble(Code.SET_BACK, cause, Obstacle.Kind.POSSIBLE_LOSS.remedy())
                 : Trouble.NONE;
     }
 

@@ -13,6 +13,7 @@ import java.util.function.IntPredicate;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.pgwatchdog.replication.advice.Obstacle;
 import org.pgwatchdog.replication.epoch.FullRecord;
 import org.pgwatchdog.replication.epoch.Promotions;
 import org.pgwatchdog.replication.report.Outage;
@@ -50,8 +51,6 @@ public final class Succession {
     /// than this many bytes.
     private static final long WORTH_WAITING = 1 << 20;
 
-    static final String FORCE = "; to accept the loss, run: pgwatchdog database promote --force";
-
     static final Comparator<Report> BY_LSN =
             Comparator.comparingLong(one -> one.position().offset());
 
@@ -88,6 +87,7 @@ public final class Succession {
     private boolean keepsAllCommits;
     private ClusterRecord record = ClusterRecord.NONE;
     private Promotions promotions = Promotions.NONE;
+    private Obstacle obstacle = Obstacle.NONE;
 
     /// The promotion request: which primary to replace, and which standby to prefer.
     ///
@@ -222,19 +222,41 @@ public final class Succession {
         return keepsAllCommits;
     }
 
+    /// Why the last step is a [Step.Wait]; [Obstacle#NONE] if it is another step. Only for pgwatchdog's own modules.
+    @SuppressWarnings("exports")
+    public Obstacle obstacle() {
+        return obstacle;
+    }
+
     /// Returns the next step.
     ///
     /// @param elapsed the time since the first call
     /// @param reports one report for each backend
     public Step next(Duration elapsed, ClusterView view, Collection<Report> reports) {
+        Step step = plan(elapsed, view, reports);
+        obstacle = step instanceof Step.Wait ? obstacle : Obstacle.NONE;
+        return step;
+    }
+
+    private Step waitFor(Obstacle reason) {
+        obstacle = reason;
+        return new Step.Wait(reason.text());
+    }
+
+    private Step waitFor(String cause) {
+        return waitFor(Obstacle.of(cause));
+    }
+
+    private Step plan(Duration elapsed, ClusterView view, Collection<Report> reports) {
         if (maintenance || MaintenanceMode.isReported(reports)) {
             int last = record.isInUse() ? record.primary() : wish.lastPrimary().backend();
-            return MaintenanceMode.insteadOfFailover(view, reports, last);
+            return MaintenanceMode.insteadOfFailover(view, reports, last)
+                    .orElseGet(() -> waitFor(Obstacle.MAINTENANCE));
         }
 
         Optional<String> systemId = systemId(reports);
         if (systemId.isEmpty()) {
-            return new Step.Wait(
+            return waitFor(
                     "the backends that answer have different system identifiers, so they are not"
                             + " replicas of the same database");
         }
@@ -320,8 +342,7 @@ public final class Succession {
                 onLatestTimeline(view, all).stream().filter(one -> mayRemainPrimary(one)).toList();
         for (Report one : all) {
             if (one.is(State.PROMOTING)) {
-                return Optional.of(
-                        new Step.Wait("backend " + one.backend() + " is being promoted"));
+                return Optional.of(waitFor("backend " + one.backend() + " is being promoted"));
             }
             boolean isSuccessor = one.backend() != wish.lost() || one.backend() == promoted;
             if (one.is(State.PRIMARY) && isSuccessor && latest.contains(one)) {
@@ -369,17 +390,18 @@ public final class Succession {
     ///
     /// For example, B and C were both promoted from the timeline of A, and each may have accepted writes. Choosing B
     /// would discard the writes on C, and choosing C would discard those on B.
-    private static Optional<Step> ambiguity(List<Report> latest) {
+    private Optional<Step> ambiguity(List<Report> latest) {
         return latest.stream()
                 .filter(one -> Timelines.relation(one, latest.getFirst()) == Relation.UNRELATED)
                 .findFirst()
                 .map(one ->
-                        new Step.Wait(
-                                "the timelines of backends "
-                                        + latest.getFirst().backend()
-                                        + " and "
-                                        + one.backend()
-                                        + " have diverged; to choose one, run: pgwatchdog database promote --force --to BACKEND"));
+                        waitFor(
+                                Obstacle.divergedHistories(
+                                        "the timelines of backends "
+                                                + latest.getFirst().backend()
+                                                + " and "
+                                                + one.backend()
+                                                + " have diverged")));
     }
 
     /// Stops the WAL receivers of all standbys, and then chooses the standby to promote.
@@ -401,7 +423,7 @@ public final class Succession {
                         .findFirst();
         if (wish.lost() < 0 && !wish.forced() && silent.isPresent()) {
             // Wait before any standby is disconnected from the possible primary.
-            return new Step.Wait(mayBePrimary(silent.get()));
+            return waitFor(Obstacle.silentPrimary(silent.get().backend()));
         }
         List<Report> standbys = all.stream().filter(one -> one.is(State.STANDBY)).toList();
         Stream<Report> forked =
@@ -421,16 +443,16 @@ public final class Succession {
                         .filter(one -> hasFinalPosition(one, all))
                         .map(WalEnd::replayable)
                         .toList();
-        return Rollback.openChoice(record)
+        return Rollback.obstacle(record)
                 .filter(_ -> !wish.forced() || wish.preferred() < 0)
-                .<Step>map(Step.Wait::new)
+                .map(this::waitFor)
                 .orElseGet(() ->
                         awaitingReplay(amongSettled(elapsed, view, all, strays, settled), all));
     }
 
     /// Replaces the advice to accept a loss while a server only needs time until it can be compared.
-    private static Step awaitingReplay(Step step, List<Report> all) {
-        if (!(step instanceof Step.Wait(String reason) && reason.endsWith(FORCE))) {
+    private Step awaitingReplay(Step step, List<Report> all) {
+        if (!(step instanceof Step.Wait) || obstacle.kind() != Obstacle.Kind.POSSIBLE_LOSS) {
             return step;
         }
         return all.stream()
@@ -438,13 +460,12 @@ public final class Succession {
                         one.is(State.STARTING) || one.receiver().activity() == Report.Activity.BUSY)
                 .filter(ReplayTime::isAdvancing)
                 .findFirst()
-                .<Step>map(one ->
-                        new Step.Wait(
-                                reason.replace(
-                                        FORCE,
-                                        "; waiting until backend "
-                                                + one.backend()
-                                                + " has replayed its WAL")))
+                .map(one ->
+                        waitFor(
+                                obstacle.cause()
+                                        + "; waiting until backend "
+                                        + one.backend()
+                                        + " has replayed its WAL"))
                 .orElse(step);
     }
 
@@ -515,7 +536,7 @@ public final class Succession {
                 .filter(id -> id != wish.lost() && view.isAttached(id))
                 .findFirst()
                 .map(id ->
-                        new Step.Wait(
+                        waitFor(
                                 "backend "
                                         + id
                                         + " is still stopping its WAL receiver, or restarting"));
@@ -569,22 +590,22 @@ public final class Succession {
     /// accepted writes since. Attaching A would lose those writes, so it requires `--force`.
     private Step attach(Report primary, List<Report> all) {
         if (!wish.forced() && !record.bound().isReachedBy(primary)) {
-            return new Step.Wait(
-                    "backend "
-                            + primary.backend()
-                            + " is a primary, but lacks commits that were acknowledged up to "
-                            + record.bound().confirmed()
-                            + FORCE);
+            return waitFor(
+                    Obstacle.possibleLoss(
+                            "backend "
+                                    + primary.backend()
+                                    + " is a primary, but lacks commits that were acknowledged up to "
+                                    + record.bound().confirmed()));
         }
         Optional<Report> unknown = silentCandidates(all).findFirst();
         return unknown.isPresent() && !wish.forced()
-                ? new Step.Wait(
-                        "backend "
-                                + primary.backend()
-                                + " is a primary, but backend "
-                                + unknown.get().backend()
-                                + " does not answer and may be a more recent primary"
-                                + FORCE)
+                ? waitFor(
+                        Obstacle.possibleLoss(
+                                "backend "
+                                        + primary.backend()
+                                        + " is a primary, but backend "
+                                        + unknown.get().backend()
+                                        + " does not answer and may be a more recent primary"))
                 : new Step.Attach(primary.backend());
     }
 
@@ -630,7 +651,7 @@ public final class Succession {
             List<Report> standbys) {
         List<Report> latest = onLatestTimeline(view, standbys);
         if (latest.isEmpty()) {
-            return new Step.Wait(whyNoStandby(all, strays));
+            return waitFor(whyNoStandby(all, strays));
         }
         Report furthest =
                 latest.stream()
@@ -658,13 +679,13 @@ public final class Succession {
                         replacement.needsOnlyRequiredWal() ? record.standbys() : compared);
         lossBytes = loss.bytes();
         keepsAllCommits = !wish.forced() && loss.isSynchronous();
-        Optional<String> risk =
+        Optional<Obstacle> risk =
                 wish.forced()
                         ? Optional.empty()
                         : risk(elapsed, view, loss, strays)
                                 .or(() -> replacement.objection(furthest));
         return ambiguity(latest)
-                .or(() -> risk.map(Step.Wait::new))
+                .or(() -> risk.map(this::waitFor))
                 .orElseGet(() -> successor(view, latest, furthest));
     }
 
@@ -707,12 +728,19 @@ public final class Succession {
                 .toList();
     }
 
-    private static String whyNoStandby(List<Report> all, List<Report> strays) {
+    private Obstacle whyNoStandby(List<Report> all, List<Report> strays) {
         return Stream.concat(all.stream(), strays.stream())
                 .filter(one -> one.is(State.STANDBY))
                 .findFirst()
-                .map(one -> cannotBePromoted(one, Fitness.whyNotComparable(one)))
-                .orElse("no standby answers");
+                .map(this::objectionToStandby)
+                .orElse(Obstacle.of("no standby answers"));
+    }
+
+    private Obstacle objectionToStandby(Report one) {
+        return promotions.abandonedFrom(one).isPresent()
+                ? Obstacle.divergedHistories(
+                        cannotBePromoted(one, "the cluster has abandoned its timeline"))
+                : Obstacle.of(cannotBePromoted(one, Fitness.whyNotComparable(one)));
     }
 
     static String cannotBePromoted(Report one, String reason) {
@@ -754,7 +782,7 @@ public final class Succession {
         int id = successor.backend();
         Optional<String> objection = objection(successor);
         if (objection.isPresent()) {
-            return new Step.Wait(cannotBePromoted(successor, objection.get()));
+            return waitFor(cannotBePromoted(successor, objection.get()));
         }
         // The cluster's own failover is about to detach the primary that it marks as down.
         boolean givenUp = candidate.isEmpty() && id == view.primary() && id != wish.preferred();
@@ -773,25 +801,19 @@ public final class Succession {
                 && (!one.has(Flag.ISOLATED) || one.backend() == wish.preferred());
     }
 
-    static String mayBePrimary(Report one) {
-        return "backend "
-                + one.backend()
-                + " does not answer, and may have been the last primary"
-                + FORCE;
-    }
-
     /// Returns the reason why a promotion at this moment might lose data that another server has; empty if there is
     /// none.
     ///
     /// For example, the primary A has crashed with much more WAL than B and C have received. The failover waits up to
     /// [#PATIENCE] for A to start again. After that it continues only if no synchronously acknowledged commit can be
     /// missing and, with asynchronous replication, the loss is within `replication_max_loss`.
-    private Optional<String> risk(
+    private Optional<Obstacle> risk(
             Duration elapsed, ClusterView view, DataLoss loss, List<Report> strays) {
         List<Report> unknown =
                 loss.unknown().stream().filter(one -> !strays.contains(one)).toList();
         if (record.isUnknown()) {
-            return Optional.of("too few nodes answer to read the cluster record" + FORCE);
+            return Optional.of(
+                    Obstacle.possibleLoss("too few nodes answer to read the cluster record"));
         }
         if (wish.lost() < 0 && !loss.isRecorded()) {
             return new LossWithoutRecord(loss).unknownPrimaryAmong(unknown, limits);
@@ -799,14 +821,15 @@ public final class Succession {
         for (Report one : unknown) {
             if (isWorthWaitingFor(one, loss) && elapsed.compareTo(PATIENCE) < 0) {
                 return Optional.of(
-                        "backend "
-                                + one.backend()
-                                + " has more WAL than the standbys, and may start again");
+                        Obstacle.of(
+                                "backend "
+                                        + one.backend()
+                                        + " has more WAL than the standbys, and may start again"));
             }
         }
         return loss.missingCommit()
                 .or(() -> excessiveLoss(loss))
-                .map(reason -> reason + FORCE)
+                .map(Obstacle::possibleLoss)
                 .or(() -> silentSuccessor(view, unknown));
     }
 
@@ -865,7 +888,7 @@ public final class Succession {
     ///
     /// For example, A is lost, B is told to promote, and B then stops responding. B may already be accepting writes, so
     /// C is not promoted until the cluster has detached B. A cluster record names each successor before its promotion.
-    private Optional<String> silentSuccessor(ClusterView view, List<Report> unknown) {
+    private Optional<Obstacle> silentSuccessor(ClusterView view, List<Report> unknown) {
         return unknown.stream()
                 .filter(one -> one.is(State.UNKNOWN) && view.isAttached(one.backend()))
                 .map(Report::backend)
@@ -875,15 +898,14 @@ public final class Succession {
                                 || id == record.primary()
                                 || record.replaced().contains(id))
                 .findFirst()
-                .map(Succession::mayHaveBeenPromoted);
-    }
-
-    private static String mayHaveBeenPromoted(int backend) {
-        return "backend " + backend + " does not answer, and may have been promoted";
+                .map(Obstacle::silentSuccessor);
     }
 
     /// Whether this step waits until the cluster has detached that backend.
+    ///
+    /// @deprecated it compares the text of the reason
+    @Deprecated(since = "0.3.0")
     public static boolean awaitsDetachment(Step step, int backend) {
-        return step.equals(new Step.Wait(mayHaveBeenPromoted(backend)));
+        return step.equals(new Step.Wait(Obstacle.silentSuccessor(backend).text()));
     }
 }

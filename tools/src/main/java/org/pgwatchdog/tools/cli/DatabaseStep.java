@@ -7,8 +7,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.pgwatchdog.command.time.TimeLimit;
 import org.pgwatchdog.daemon.control.ControlAnswer;
 import org.pgwatchdog.daemon.control.ControlClient;
@@ -20,6 +18,7 @@ import org.pgwatchdog.replication.Order;
 import org.pgwatchdog.replication.Reply;
 import org.pgwatchdog.replication.planned.HostShutdown;
 import org.pgwatchdog.replication.planned.Preparation;
+import org.pgwatchdog.replication.report.RepairCommand;
 import org.pgwatchdog.replication.rules.Report;
 import org.pgwatchdog.replication.rules.Trouble;
 import org.pgwatchdog.tools.client.LocalDaemon;
@@ -237,25 +236,9 @@ abstract class DatabaseStep extends DaemonCommand {
                         + ": "
                         + (trouble.isNone()
                                 ? "nothing was done, because no primary answers or the cluster has no quorum; see pgwatchdog status"
-                                : withoutAdviceToRepeat(order, trouble)));
-    }
-
-    /// The remedy of a problem often is the command that has just failed. It remains only if it says what to do first.
-    private static Trouble withoutAdviceToRepeat(Order order, Trouble trouble) {
-        String command = order.kind().isRebuild() ? "database copy" : "database follow";
-        if (!trouble.remedy().contains(command)
-                || trouble.code() == Trouble.Code.NEEDS_REWIND
-                || trouble.code() == Trouble.Code.COPY_FAILED) {
-            return trouble;
-        }
-        String rest =
-                Stream.of(trouble.remedy().split("; ", -1))
-                        .filter(advice -> !advice.contains(command))
-                        .collect(Collectors.joining("; "));
-        return new Trouble(
-                trouble.code(),
-                trouble.cause(),
-                (rest.isEmpty() ? "this command needs a quorum and a running primary" : rest)
-                        + "; see pgwatchdog status");
+                                : (order.kind().isRebuild()
+                                                ? RepairCommand.COPY
+                                                : RepairCommand.FOLLOW)
+                                        .afterFailure(trouble)));
     }
 }
