@@ -44,8 +44,7 @@ public record Choice(
                         .filter(id -> id != successor.backend())
                         .filter(id -> !before.base().replaced().contains(id))
                         .collect(Collectors.toSet());
-        Promotions chosen =
-                before.promotions().choosing(epoch(next), successor.timeline(), confirmers);
+        Promotions chosen = before.promotions().choosing(epoch(next), successor, confirmers);
         return new FullRecord(
                 next,
                 forced ? new Promotions(chosen.epoch(), chosen.superseded(), Map.of()) : chosen,

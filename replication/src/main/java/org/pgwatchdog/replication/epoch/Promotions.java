@@ -52,12 +52,17 @@ public record Promotions(Epoch epoch, Map<Integer, End> superseded, Map<Integer,
         return new Promotions(other, superseded, confirmers);
     }
 
-    /// Returns the state after a failover has chosen a standby on this timeline.
+    /// Returns the state after a failover has chosen this standby. If an operator returns to an abandoned timeline, the cluster
+    /// abandons all that it has written since that timeline branched off, possibly under the same ID.
     ///
     /// @param compared the synchronous standbys whose whole WAL that standby was found to have
-    Promotions choosing(Epoch next, long timeline, Set<Integer> compared) {
+    Promotions choosing(Epoch next, Report successor, Set<Integer> compared) {
+        long timeline = successor.timeline();
+        long common =
+                WalEnd.positionAt(successor, abandonedFrom(successor).orElse(Long.MAX_VALUE))
+                        .timeline();
         Map<Integer, End> ends = new TreeMap<>(superseded);
-        ends.put(epoch.primary(), new End(epoch.number(), timeline));
+        ends.put(epoch.primary(), new End(epoch.number(), common));
         ends.remove(next.primary());
         return new Promotions(next, ends, confirmersWith(compared, timeline));
     }

@@ -1,0 +1,71 @@
+package org.pgwatchdog.simulator.replication;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.pgwatchdog.replication.Order;
+import org.pgwatchdog.replication.rules.SynchronousMode;
+import org.pgwatchdog.replication.rules.Trouble;
+
+/// A host stays off after several faults. The others must serve clients without it if the record proves that no commit is lost.
+@Tag("slow")
+final class RecoveryScenariosTest extends ScenarioFixture {
+    private static final Plan STRICT_PAIR =
+            new Plan(2, 1, true, List.of(0, 1), true, true, false, 3, SynchronousMode.STRICT, true);
+
+    /// The successor's daemon ends during the promotion, so only the leader can record the timeline that the survivor follows.
+    @Test
+    void aStandbyOnTheTimelineOfASuccessorWithoutADaemonIsPromoted() {
+        Runnable scenario =
+                () -> {
+                    world.cluster.detach(a.id);
+                    run.passUntil(b::isPromoting);
+                    b.host.killDaemon();
+                    run.passUntil(() -> a.streamsFrom(b.id) && a.branch.equals(b.branch));
+                    loseAllButA();
+                    assertThat(a.isPrimary()).isTrue();
+                    world.faults.powerOn(b);
+                };
+        assertThat(play(Mutant.NONE, STRICT_PAIR, scenario)).isEmpty();
+    }
+
+    /// Both servers are promoted from the same position to the same timeline ID, and the second one is lost. No commit could complete
+    /// without it. If the operator continues from the first one, `pg_rewind` would take the other's WAL for common history.
+    @Test
+    void anOperatorCanReturnToAnAbandonedTimeline() {
+        Runnable scenario =
+                () -> {
+                    world.faults.powerOff(a);
+                    world.faults.powerOff(b);
+                    world.faults.powerOn(b);
+                    world.faults.powerOn(a);
+                    run.passUntil(a::isPrimary);
+                    world.faults.powerOff(a);
+                    run.passUntil(b::isPrimary);
+                    run.pass(5000);
+                    loseAllButA();
+                    assertThat(a.branch.number).isEqualTo(b.branch.number);
+                    SimDaemon leader = world.cluster.leader().orElseThrow();
+                    assertThat(leader.vacancy()).contains("abandoned", "promote --force --to");
+                    var command = new Order(Order.Kind.REPLACE_PRIMARY, -1, a.id, "", true);
+                    leader.process.start(
+                            "operator",
+                            () -> leader.log(leader.replication.carryOut(command).text()));
+                    run.passUntil(a::isPrimary);
+                    world.faults.powerOn(b);
+                    run.pass(FAILOVER);
+                    assertThat(b.host.daemon.orElseThrow().trouble.code())
+                            .isEqualTo(Trouble.Code.SECOND_PRIMARY);
+                };
+        assertThat(play(Mutant.NONE, STRICT_PAIR, scenario)).isEmpty();
+    }
+
+    private void loseAllButA() {
+        world.faults.powerOff(a);
+        world.faults.powerOff(b);
+        world.faults.powerOn(a);
+        run.pass(FAILOVER);
+    }
+}
