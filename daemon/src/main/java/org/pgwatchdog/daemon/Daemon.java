@@ -40,6 +40,7 @@ import org.pgwatchdog.daemon.http.LeaderPort;
 import org.pgwatchdog.daemon.key.KeyChange;
 import org.pgwatchdog.daemon.key.KeyRequests;
 import org.pgwatchdog.daemon.key.LocalKey;
+import org.pgwatchdog.daemon.logging.LogSetup;
 import org.pgwatchdog.daemon.loop.CoreAnswers;
 import org.pgwatchdog.daemon.loop.ProcessClock;
 import org.pgwatchdog.daemon.parameters.ParameterReport;
@@ -463,6 +464,7 @@ public final class Daemon {
     private void take(WatchdogSettings next, VipWiring wiring) {
         boolean vipChanged = !next.vip().equals(settings.vip());
         settings = next;
+        LogSetup.nameHosts(ClusterHosts.of(next));
         if (vipChanged) {
             escalation.use(guarded(wiring));
         }

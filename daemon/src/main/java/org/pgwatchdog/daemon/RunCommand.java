@@ -119,6 +119,7 @@ final class RunCommand {
         LogSetup.start(
                 settings.log().format() == WatchdogSettings.LogFormat.JSON,
                 settings.log().level().name());
+        LogSetup.nameHosts(ClusterHosts.of(settings));
         Logger log = LoggerFactory.getLogger(RunCommand.class);
         loaded.warnings().forEach(one -> log.warn("{}", one));
         OpenCluster.warning(settings).ifPresent(one -> log.warn("{}", one));

@@ -1,6 +1,7 @@
 package org.pgwatchdog.daemon.hosts;
 
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -55,6 +56,35 @@ public final class HostLabels {
                         Matcher.quoteReplacement(labels.replacement(part).orElse(part.group())));
     }
 
+    /// Returns a suffix such as ` [backend 1 = pg2]` for a line of the log, whose own words stay as log filters know them.
+    public static String legend(String message, ClusterHosts hosts) {
+        Set<String> entries = new LinkedHashSet<>();
+        for (MatchResult part :
+                PART.matcher(message)
+                        .results()
+                        .filter(it -> it.group("mention") != null)
+                        .toList()) {
+            HostList list = listOf(part, hosts);
+            idsOf(part)
+                    .forEach(id ->
+                            list.name(id)
+                                    .ifPresent(name ->
+                                            entries.add(list.noun() + " " + id + " = " + name)));
+        }
+        return entries.isEmpty() ? "" : " " + entries;
+    }
+
+    private static HostList listOf(MatchResult mention, ClusterHosts hosts) {
+        return mention.group("noun").equalsIgnoreCase("node") ? hosts.nodes() : hosts.backends();
+    }
+
+    private static List<Integer> idsOf(MatchResult mention) {
+        return NUMBER.matcher(mention.group("mention"))
+                .results()
+                .map(id -> Integer.valueOf(id.group()))
+                .toList();
+    }
+
     private Optional<String> replacement(MatchResult part) {
         if (part.group("command") != null) {
             HostList list =
@@ -67,13 +97,9 @@ public final class HostLabels {
     }
 
     private Optional<String> label(MatchResult part) {
-        HostList list =
-                part.group("noun").equalsIgnoreCase("node")
-                        ? hosts.get().nodes()
-                        : hosts.get().backends();
+        HostList list = listOf(part, hosts.get());
         String mention = part.group("mention");
-        List<Integer> ids =
-                NUMBER.matcher(mention).results().map(id -> Integer.valueOf(id.group())).toList();
+        List<Integer> ids = idsOf(part);
         List<String> names = ids.stream().flatMap(id -> list.name(id).stream()).toList();
         if (names.size() < ids.size()
                 || !labeled.add(list.noun() + ids)

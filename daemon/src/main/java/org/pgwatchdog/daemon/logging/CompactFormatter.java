@@ -9,6 +9,8 @@ import java.util.logging.Formatter;
 import java.util.logging.Level;
 import java.util.logging.LogRecord;
 import java.util.regex.Pattern;
+import org.pgwatchdog.daemon.hosts.ClusterHosts;
+import org.pgwatchdog.daemon.hosts.HostLabels;
 
 /// Formats each record as one line, either text (`2026-01-31 12:00:00.123 INFO  text`) or JSON. Line breaks in a
 /// message become blanks, so that a message cannot forge a line, and characters that would steer the terminal of a reader
@@ -23,17 +25,25 @@ final class CompactFormatter extends Formatter {
 
     private final boolean json;
     private final ZoneId zone;
+    private volatile ClusterHosts hosts = ClusterHosts.NONE;
 
     CompactFormatter(boolean json, ZoneId zone) {
         this.json = json;
         this.zone = zone;
     }
 
+    /// Sets the hosts that a text line names after its message.
+    void nameHosts(ClusterHosts current) {
+        hosts = current;
+    }
+
     @Override
     public String format(LogRecord entry) {
         String text =
                 STEERING.matcher(formatMessage(entry).replaceAll("\\R|\t", " ")).replaceAll("?");
-        return json ? jsonLine(entry, text) : textLine(entry, text);
+        return json
+                ? jsonLine(entry, text)
+                : textLine(entry, text + HostLabels.legend(text, hosts));
     }
 
     private String textLine(LogRecord entry, String text) {

@@ -2,10 +2,12 @@ package org.pgwatchdog.daemon.logging;
 
 import java.time.ZoneId;
 import java.util.List;
+import java.util.Optional;
 import java.util.logging.Handler;
 import java.util.logging.Level;
 import java.util.logging.LogManager;
 import java.util.logging.Logger;
+import org.pgwatchdog.daemon.hosts.ClusterHosts;
 
 /// Configures the log of the process: one line per record on standard error, without reading configuration files.
 public final class LogSetup {
@@ -15,6 +17,8 @@ public final class LogSetup {
 
     private static final List<Logger> OURS =
             List.of(Logger.getLogger("org.pgwatchdog"), Logger.getLogger("watchdog"));
+
+    private static volatile Optional<CompactFormatter> formatter = Optional.empty();
 
     private LogSetup() {}
 
@@ -29,11 +33,17 @@ public final class LogSetup {
         Level shown = levelOf(level);
         OURS.forEach(logger -> logger.setLevel(shown));
         CHATTY.setLevel(Level.SEVERE);
-        root.addHandler(
-                LogWriter.start(System.err, new CompactFormatter(json, ZoneId.systemDefault())));
+        var lines = new CompactFormatter(json, ZoneId.systemDefault());
+        formatter = Optional.of(lines);
+        root.addHandler(LogWriter.start(System.err, lines));
         if (shown.intValue() > Level.INFO.intValue()) {
             root.setLevel(shown);
         }
+    }
+
+    /// Makes the log name the hosts of the nodes and backends that a message mentions.
+    public static void nameHosts(ClusterHosts hosts) {
+        formatter.ifPresent(lines -> lines.nameHosts(hosts));
     }
 
     /// Waits briefly until all records are written.

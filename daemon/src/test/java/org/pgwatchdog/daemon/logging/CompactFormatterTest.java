@@ -6,9 +6,12 @@ import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import java.time.Instant;
 import java.time.ZoneOffset;
+import java.util.List;
 import java.util.logging.Level;
 import java.util.logging.LogRecord;
 import org.junit.jupiter.api.Test;
+import org.pgwatchdog.daemon.hosts.ClusterHosts;
+import org.pgwatchdog.daemon.hosts.HostList;
 
 class CompactFormatterTest {
     @Test
@@ -40,6 +43,22 @@ class CompactFormatterTest {
         assertThat(json.get("level").getAsString()).isEqualTo("ERROR");
         assertThat(json.get("text").getAsString()).isEqualTo("a \"quoted\" line");
         assertThat(json.get("trace").getAsString()).contains("IllegalStateException: why");
+    }
+
+    @Test
+    void aTextLineEndsWithTheHostsThatItMentions() {
+        var formatter = new CompactFormatter(false, ZoneOffset.UTC);
+        formatter.nameHosts(
+                ClusterHosts.of(
+                        List.of(new HostList.Entry(1, "pool2", 9000)),
+                        List.of(
+                                new HostList.Entry(0, "pg1", 5432),
+                                new HostList.Entry(1, "pg2", 5432))));
+        String message =
+                "node 1 promotes backend 1, not backend 7 or 'backend 0'; backend 1 is ready";
+
+        assertThat(formatter.format(entry(Level.INFO, message)))
+                .endsWith(message + " [node 1 = pool2, backend 1 = pg2]\n");
     }
 
     private static LogRecord entry(Level level, String text) {

@@ -8,6 +8,8 @@ import org.jspecify.annotations.Nullable;
 import org.pgwatchdog.bridge.conf.ConfProblem;
 import org.pgwatchdog.bridge.conf.SettingsResult;
 import org.pgwatchdog.bridge.conf.WatchdogSettings;
+import org.pgwatchdog.daemon.hosts.ClusterHosts;
+import org.pgwatchdog.daemon.hosts.HostLabels;
 import org.pgwatchdog.daemon.wiring.OpenCluster;
 import org.pgwatchdog.daemon.wiring.OwnAddress;
 import picocli.CommandLine.Command;
@@ -54,18 +56,19 @@ final class CheckConfigCommand implements Callable<Integer> {
                 if (!problems.isEmpty()) {
                     throw new BadConfiguration(problems);
                 }
-                warnings.forEach(warning -> line.getErr().println("warning: " + warning));
+                var hosts = new CommandHosts(() -> ClusterHosts.of(settings));
+                warnings.forEach(
+                        warning -> line.getErr().println(hosts.label("warning: " + warning)));
                 OpenCluster.warning(settings)
                         .ifPresent(warning -> line.getErr().println("warning: " + warning));
                 config.closedPassfile(settings)
                         .forEach(file -> line.getErr().println("warning: " + file));
-                line.getOut()
-                        .println(
-                                "the configuration of node "
-                                        + settings.cluster().localId()
-                                        + " of "
-                                        + settings.cluster().nodes().size()
-                                        + " is usable");
+                String result =
+                        "the configuration of node %s of %s is usable"
+                                .formatted(
+                                        settings.cluster().localId(),
+                                        settings.cluster().nodes().size());
+                line.getOut().println(result + HostLabels.legend(result, hosts.known()));
                 line.getOut().flush();
                 yield 0;
             }

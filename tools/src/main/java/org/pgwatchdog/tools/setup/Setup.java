@@ -203,7 +203,8 @@ public final class Setup {
         return finish(
                 result,
                 rules,
-                "the configuration of node " + node.id() + " of " + nodes.size() + " is usable");
+                "the configuration of node %d of %d is usable [node %1$d = %s]"
+                        .formatted(node.id(), nodes.size(), nodes.get(node.id())));
     }
 
     private void requireTls(OwnFile own) {
