@@ -245,8 +245,11 @@ public final class SynchronousSet {
     /// than too few standbys, so it is left out only while enough others stream.
     private Set<Integer> wanted(Confirmations own) {
         Set<Integer> selected = selection.selected();
-        if (selected.isEmpty() && mode == SynchronousMode.STRICT) {
-            return listed.isEmpty() ? others : listed;
+        if (mode == SynchronousMode.STRICT
+                && selected.stream().allMatch(id -> own.flushedBy(id) < 0)) {
+            // Commits wait in any case, and any of the listed standbys may be the first to connect.
+            selected.addAll(listed);
+            return selected.isEmpty() ? others : selected;
         }
         Set<Integer> fit = new TreeSet<>(selected);
         fit.removeIf(id -> fitness.asSynchronousStandby(id).isUnfit());

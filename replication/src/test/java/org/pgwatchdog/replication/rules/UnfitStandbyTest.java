@@ -134,6 +134,23 @@ final class UnfitStandbyTest {
         assertThat(evidence.applyTo(rehearse(evidence, 1)).isReady()).isTrue();
     }
 
+    /// Backend 2 is detached but about to connect. The host of backend 1 is off, which the cluster does not know yet.
+    @Test
+    void inStrictModeNoStandbyIsRemovedWhileNoneIsConnected() {
+        var own = new Confirmations(1, END, "ANY 1 (b, c)", false, List.of());
+        var rules =
+                new SynchronousSet(
+                        0,
+                        new FailoverLimits(-1, Duration.ZERO, SynchronousMode.STRICT),
+                        NAMES,
+                        Duration.ZERO,
+                        own);
+        rules.stored(new ClusterRecord(1, 0, 1, Set.of(1, 2), Set.of()));
+
+        assertThat(rules.next(Duration.ZERO, Reports.view(0, 0, 1), own))
+                .isEqualTo(new SynchronousSet.Step.Configure("ANY 1 (\"b\", \"c\")"));
+    }
+
     @Test
     void anUnfitStandbyConfirmsCommitsIfTooFewOthersDo() {
         assertThat(setting(found(FindingKind.DISK_FULL, 1, 2), 1, 2)).isEqualTo("ANY 1 (b, c)");
