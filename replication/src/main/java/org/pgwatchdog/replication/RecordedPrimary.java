@@ -95,7 +95,10 @@ record RecordedPrimary(ClusterServers databases, Cluster cluster) implements Rec
 
     /// Whether the backend status names another primary than the record, so that the leader must correct it. Returns at once.
     boolean contradicts(ClusterView view) {
-        ClusterRecord record = databases.records().known().base();
+        return contradicts(databases.records().known().base(), view);
+    }
+
+    boolean contradicts(ClusterRecord record, ClusterView view) {
         return record.isInUse()
                 && view.primary() >= 0
                 && view.primary() != record.primary()

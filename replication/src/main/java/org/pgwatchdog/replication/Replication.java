@@ -504,7 +504,8 @@ public final class Replication implements AutoCloseable {
         if (turns.isTaken() || switching.get()) {
             return false;
         }
-        if (authority.contradicts(view) && databases.records().read().isInUse()) {
+        if (authority.contradicts(view)
+                && authority.contradicts(databases.records().read(), view)) {
             // The failover finds the recorded primary, or replaces it.
             return true;
         }
