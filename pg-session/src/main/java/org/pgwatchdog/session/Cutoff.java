@@ -2,13 +2,20 @@ package org.pgwatchdog.session;
 
 import java.time.Duration;
 import java.util.concurrent.Future;
-import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
 /// A time limit for a blocking call whose own time-outs start again with each received byte. If the call has not ended
 /// by then, `cut` runs and must make it end. It has its own thread, because closing a TLS socket may block.
 final class Cutoff implements AutoCloseable {
-    private static final ScheduledExecutorService TIMER = Timers.named("session-timer");
+    /// Also serves all connection pools, each of which would otherwise keep a thread. Its thread starts at the first use.
+    static final ScheduledThreadPoolExecutor TIMER =
+            new ScheduledThreadPoolExecutor(
+                    1, Thread.ofPlatform().daemon().name("session-timer").factory());
+
+    static {
+        TIMER.setRemoveOnCancelPolicy(true);
+    }
 
     private final Future<?> alarm;
     private volatile boolean struck;

@@ -16,7 +16,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Properties;
-import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 import org.postgresql.Driver;
@@ -31,8 +30,6 @@ import org.postgresql.Driver;
 ///
 /// Thread-safe: a second caller of [#open] waits for the first and then ends its session.
 public final class LoginLine implements AutoCloseable {
-    /// Shared by all pools, each of which would otherwise keep a thread for this.
-    private static final ScheduledExecutorService HOUSEKEEPER = Timers.named("session-housekeeper");
 
     private final String name;
     private final LoginTarget target;
@@ -169,7 +166,7 @@ public final class LoginLine implements AutoCloseable {
         config.setConnectionTimeout(limits.whole().plus(SessionLimits.HAND_OVER).toMillis());
         config.setValidationTimeout(limits.whole().toMillis());
         config.setThreadFactory(Thread.ofPlatform().daemon().name(name + "-", 0).factory());
-        config.setScheduledExecutor(HOUSEKEEPER);
+        config.setScheduledExecutor(Cutoff.TIMER);
         return new Pool(source, new HikariDataSource(config));
     }
 

@@ -21,7 +21,7 @@ import org.slf4j.LoggerFactory;
 /// Terminates the primary of this host if its crash recovery exceeds `replication_crash_recovery_timeout` and [CrashFailover] has
 /// no objection. The cluster then replaces it like any primary that has exited. It also checks for an [UnrequestedShutdown].
 ///
-/// It has a thread of its own, because the [StandbySupervisor] looks too seldom and can be waiting for the server.
+/// It is a watch of its own, because the [StandbySupervisor] looks too seldom and can be waiting for the server.
 final class CrashRecoveryWatch implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(CrashRecoveryWatch.class);
 

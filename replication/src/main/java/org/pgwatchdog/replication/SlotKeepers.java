@@ -14,7 +14,7 @@ import org.pgwatchdog.replication.slots.ManagedSlots;
 import org.pgwatchdog.replication.slots.SlotChange.Action;
 import org.pgwatchdog.replication.slots.WalDisk;
 
-/// Runs a [SlotKeeper] for each server for which this node is responsible. They have threads of their own, because they wait for
+/// Runs a [SlotKeeper] for each server for which this node is responsible. They are watches of their own, because they wait for
 /// other nodes, and must protect the disk while the [StandbySupervisor] is busy. Thread-safe.
 final class SlotKeepers implements AutoCloseable {
     private static final Duration LOCAL = Duration.ofSeconds(2);

@@ -4,9 +4,9 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import org.pgwatchdog.command.scheduling.Scheduler;
+import org.pgwatchdog.command.time.PeriodicWatch;
 import org.pgwatchdog.replication.rules.ClusterRecord;
 import org.pgwatchdog.replication.rules.ClusterView;
 import org.pgwatchdog.replication.rules.Details;
@@ -15,12 +15,9 @@ import org.pgwatchdog.replication.rules.FailoverLimits;
 import org.pgwatchdog.replication.rules.Report;
 import org.pgwatchdog.replication.rules.Trouble;
 import org.pgwatchdog.replication.rules.Upkeep;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
-/// Keeps one database following the primary: a thread that asks [Upkeep] for the next step, and has [StandbyActions] take it.
+/// Keeps one database following the primary. It asks [Upkeep] for the next step, and has [StandbyActions] take it.
 final class StandbySupervisor implements AutoCloseable {
-    private static final Logger LOG = LoggerFactory.getLogger(StandbySupervisor.class);
 
     /// Between two looks while nothing changes.
     private static final Duration CALM = Duration.ofSeconds(2);
@@ -50,7 +47,7 @@ final class StandbySupervisor implements AutoCloseable {
     private final Optional<ArchiveBacklog> backlog;
     private final Optional<InheritedWal> inherited;
     private final BooleanSupplier responsible;
-    private final Thread thread;
+    private final PeriodicWatch watch;
     private final long started = Scheduler.now();
     private final AtomicReference<Upkeep.Order> ordered = new AtomicReference<>(Upkeep.Order.NONE);
     private volatile Trouble trouble = Trouble.NONE;
@@ -68,6 +65,9 @@ final class StandbySupervisor implements AutoCloseable {
 
     /// Counts only while the operator's request is pending, so that no automatic rebuild discards files.
     private volatile RebuildRequest requested = RebuildRequest.COPY;
+
+    /// Whether this node was in charge of the server at the last check.
+    private boolean keeps;
 
     private Object lastSeen = "";
     private List<Trouble> toldWarnings = List.of();
@@ -103,11 +103,11 @@ final class StandbySupervisor implements AutoCloseable {
                         .map(server ->
                                 new InheritedWal(server.data(), text -> actions.tell(false, text)));
         this.busy = actions.pendingRepair().isPresent();
-        this.thread = Scheduler.current().newThread("keeper-" + backend, this::run);
+        this.watch = new PeriodicWatch("keeper-" + backend, this::check, this::pause);
     }
 
     void start() {
-        thread.start();
+        watch.start();
     }
 
     boolean isResponsible() {
@@ -123,7 +123,7 @@ final class StandbySupervisor implements AutoCloseable {
     /// Has it look now, because something has changed.
     void hurry() {
         changedAt = Scheduler.now();
-        LockSupport.unpark(thread);
+        watch.lookNow();
     }
 
     /// Takes an operator's order; returns at once.
@@ -198,24 +198,17 @@ final class StandbySupervisor implements AutoCloseable {
                         .with(databases.repeatedFailovers().warningFor(report)));
     }
 
-    private void run() {
-        while (!closed) {
-            try {
-                if (isResponsible() && !database.isLeaving()) {
-                    actions.pendingRepair().ifPresentOrElse(this::resume, this::round);
-                } else {
-                    trouble = Trouble.NONE;
-                }
-            } catch (RuntimeException fault) { // The next round may go better.
-                LOG.error("managing backend {} failed", backend, fault);
-            }
-            Scheduler.current()
-                    .park(
-                            (busy || Polling.since(changedAt).compareTo(ALERT_FOR) < 0
-                                            ? ALERT
-                                            : CALM)
-                                    .toNanos());
+    private void check() {
+        keeps = isResponsible() && !database.isLeaving();
+        if (keeps) {
+            actions.pendingRepair().ifPresentOrElse(this::resume, this::round);
+        } else {
+            trouble = Trouble.NONE;
         }
+    }
+
+    private Duration pause() {
+        return busy || (keeps && Polling.since(changedAt).compareTo(ALERT_FOR) < 0) ? ALERT : CALM;
     }
 
     private void round() {
@@ -382,6 +375,7 @@ final class StandbySupervisor implements AutoCloseable {
     @Override
     public void close() {
         closed = true;
+        watch.finish();
         backlog.ifPresent(ArchiveBacklog::close);
         inherited.ifPresent(InheritedWal::close);
         database.installed()
@@ -395,6 +389,5 @@ final class StandbySupervisor implements AutoCloseable {
                                                     || cluster.isRestarting());
                     server.detachFromProgram();
                 });
-        LockSupport.unpark(thread);
     }
 }

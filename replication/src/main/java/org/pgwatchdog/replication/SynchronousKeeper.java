@@ -6,10 +6,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.pgwatchdog.command.scheduling.Scheduler;
+import org.pgwatchdog.command.time.PeriodicWatch;
 import org.pgwatchdog.command.time.Task;
 import org.pgwatchdog.command.time.TimeLimit;
 import org.pgwatchdog.database.control.ServerControl;
@@ -28,7 +28,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Keeps `synchronous_standby_names` of a server on this host. On the primary it takes the steps that [SynchronousSet] names.
-/// It has a thread of its own, because commits can wait for it while the [StandbySupervisor] waits for a checkpoint.
+/// It is a watch of its own, because commits can wait for it while the [StandbySupervisor] waits for a checkpoint.
 final class SynchronousKeeper implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(SynchronousKeeper.class);
 
@@ -55,14 +55,14 @@ final class SynchronousKeeper implements AutoCloseable {
     private final FailoverLimits limits;
     private final Map<Integer, String> names;
     private final int backend;
-    private final Thread thread;
+    private final PeriodicWatch watch;
     private final long started = Scheduler.now();
 
     /// The reports that the check of the WAL senders has requested, by backend.
     private final Map<Integer, CompletableFuture<Reply>> requested = new TreeMap<>();
 
     private volatile Trouble foreignStandby = Trouble.NONE;
-    private volatile boolean closed;
+    private Duration pause = CALM;
     private volatile long hurriedAt = started;
 
     /// Null unless the server is a primary.
@@ -101,17 +101,17 @@ final class SynchronousKeeper implements AutoCloseable {
         this.blockedPort = new BlockedPort(databases, backend, names.keySet());
         this.formerPrimary = new FormerPrimary(database, databases, cluster);
         this.commitWait = new CommitWaitCheck(database.session());
-        this.thread = Scheduler.current().newThread("synchronous-" + backend, this::run);
+        this.watch = new PeriodicWatch("synchronous-" + backend, this::check, this::pause);
     }
 
     void start() {
-        thread.start();
+        watch.start();
     }
 
     /// Has the rounds follow each other closely for a moment, because the primary may be changing.
     void hurry() {
         hurriedAt = Scheduler.now();
-        LockSupport.unpark(thread);
+        watch.lookNow();
     }
 
     /// The warning about a server that streams from this primary under the name of a backend. Returns at once.
@@ -119,23 +119,21 @@ final class SynchronousKeeper implements AutoCloseable {
         return foreignStandby;
     }
 
-    private void run() {
-        while (!closed) {
-            Duration pause = CALM;
-            try {
-                if (records.isRelevant() || server.hasManagedSynchronousStandbys()) {
-                    pause = round(cluster.view());
-                }
-            } catch (SessionException e) {
-                LOG.debug("backend {} does not answer", backend, e);
-            } catch (StepFailure e) {
-                tell(true, "could not change synchronous_standby_names: " + e.trouble().cause());
-            } catch (RuntimeException fault) { // The next round may succeed.
-                LOG.error("managing the synchronous standbys of backend {} failed", backend, fault);
+    private void check() {
+        pause = CALM;
+        try {
+            if (records.isRelevant() || server.hasManagedSynchronousStandbys()) {
+                pause = round(cluster.view());
             }
-            boolean alert = rules == null && Polling.since(hurriedAt).compareTo(CALM) < 0;
-            Scheduler.current().park((alert ? BRIEF : pause).toNanos());
+        } catch (SessionException e) {
+            LOG.debug("backend {} does not answer", backend, e);
+        } catch (StepFailure e) {
+            tell(true, "could not change synchronous_standby_names: " + e.trouble().cause());
         }
+    }
+
+    private Duration pause() {
+        return rules == null && Polling.since(hurriedAt).compareTo(CALM) < 0 ? BRIEF : pause;
     }
 
     /// @return the pause before the next round
@@ -466,8 +464,6 @@ final class SynchronousKeeper implements AutoCloseable {
 
     @Override
     public void close() {
-        closed = true;
-
-        hurry();
+        watch.finish();
     }
 }

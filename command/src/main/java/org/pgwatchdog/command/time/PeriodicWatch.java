@@ -73,13 +73,25 @@ public final class PeriodicWatch implements AutoCloseable {
 
     /// Starts or stops it. A look in progress is interrupted.
     public synchronized void runIf(boolean wanted) {
-        Series series = running;
         if (wanted) {
             start();
-        } else if (series != null) {
+        } else {
+            stop(true);
+        }
+    }
+
+    /// Stops it for good, but does not interrupt a look in progress, which may be writing a file.
+    public synchronized void finish() {
+        closed = true;
+        stop(false);
+    }
+
+    private synchronized void stop(boolean interrupts) {
+        Series series = running;
+        if (series != null) {
             running = null;
             stopped = series;
-            series.stop();
+            series.stop(interrupts);
         }
     }
 
@@ -150,12 +162,12 @@ public final class PeriodicWatch implements AutoCloseable {
             }
         }
 
-        synchronized void stop() {
+        synchronized void stop(boolean interrupts) {
             over = true;
-            if (thread != null) {
+            if (interrupts && thread != null) {
                 thread.interrupt();
             }
-            resume();
+            wake();
         }
 
         private synchronized void resume() {

@@ -22,7 +22,7 @@ public final class Workers {
     private static final int THREADS_MAX = 1024;
 
     /// The time after which an idle thread ends.
-    private static final long IDLE_SECONDS = 30;
+    private static final long IDLE_SECONDS = 5;
 
     /// How long work may wait for a thread before [#stall] reports it.
     private static final Duration WAIT_MAX = Duration.ofSeconds(10);

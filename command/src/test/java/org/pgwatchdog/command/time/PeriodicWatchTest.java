@@ -3,6 +3,7 @@ package org.pgwatchdog.command.time;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
@@ -107,6 +108,28 @@ final class PeriodicWatchTest {
 
         assertThat(watch.outlasts(LONG)).isFalse();
         assertThat(ends.availablePermits()).isOne();
+    }
+
+    @Test
+    void finishingLetsTheCurrentLookComplete() throws InterruptedException {
+        var goOn = new Semaphore(0);
+        var interrupted = new CompletableFuture<Boolean>();
+        Runnable look =
+                () -> {
+                    looks.release();
+                    goOn.acquireUninterruptibly();
+                    interrupted.complete(Thread.interrupted());
+                };
+        var watch = new PeriodicWatch("writing", look, SHORT);
+        watch.start();
+        looks.acquire();
+
+        watch.finish();
+        goOn.release();
+
+        assertThat(watch.outlasts(LONG)).isFalse();
+        assertThat(interrupted).isCompletedWithValue(false);
+        assertThat(looks.availablePermits()).isZero();
     }
 
     @Test

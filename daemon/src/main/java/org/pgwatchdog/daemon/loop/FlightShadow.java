@@ -4,9 +4,9 @@ import com.google.gson.JsonObject;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.pgwatchdog.command.time.PeriodicWatch;
 import org.pgwatchdog.core.StepwiseCore;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -15,7 +15,7 @@ import org.slf4j.LoggerFactory;
 /// oldest kept step, which makes a dump replayable. It must also come to the same effects as the real core; a
 /// difference means that the core is not deterministic.
 ///
-/// It runs on its own thread; the core's thread only queues steps. If more than
+/// It runs in the background; the core's thread only queues steps. If more than
 /// [#FORGOTTEN_STEPS_WAITING_MAX] steps wait, the shadow gives up, and later dumps of this process cannot be
 /// replayed.
 ///
@@ -40,7 +40,8 @@ final class FlightShadow<E, F> {
     private @Nullable StepwiseCore<E, F> core;
     private long taken;
     private volatile @Nullable String gaveUp;
-    private @Nullable Thread follower;
+    private final PeriodicWatch follower =
+            new PeriodicWatch("flight-shadow", this::follow, FORGOTTEN_STEPS_PAUSE);
 
     FlightShadow(FlightOrigin<E, F> origin) {
         this.origin = origin;
@@ -48,15 +49,13 @@ final class FlightShadow<E, F> {
 
     /// Queues a step that the recorder has dropped. Called by one thread or under one lock; returns at once.
     void forget(CoreLoop.Step<E, F> step) {
-        if (follower == null) {
-            follower = Thread.ofPlatform().daemon().name("flight-shadow").start(this::follow);
-        }
+        follower.start();
         if (gaveUp == null && !waiting.offer(step)) {
             gaveUp = "too many earlier steps had to be processed";
             waiting.clear();
         }
         if (waiting.size() == FORGOTTEN_STEPS_WAKE) {
-            LockSupport.unpark(follower);
+            follower.lookNow();
         }
     }
 
@@ -97,7 +96,7 @@ final class FlightShadow<E, F> {
     private void follow() {
         while (gaveUp == null) {
             if (!takeOne()) {
-                LockSupport.parkNanos(FORGOTTEN_STEPS_PAUSE.toNanos());
+                return;
             }
         }
     }
