@@ -28,7 +28,6 @@
 /// | `lifecheck`, `lifecheck-heartbeat` | Failure detection, and sending and receiving heartbeats | No. Probes have threads of their own. |
 /// | `primary-fence` | Suspending a primary when its permit expires | No. It takes no lock, reads no disk and writes no log. |
 /// | `bridge` | The engine of `pgpool-bridge` | No |
-/// | `keeper-N` | The `StandbySupervisor`, which keeps backend N following the primary | Yes, with a time limit |
 /// | `primary-address`, `service-watchdog` | Renewing the lease of the primary address, and notifying systemd | No |
 /// | `log` | Writing to standard error | Yes. Records wait in a bounded queue. |
 /// | `timer` | Passing each look of a `PeriodicWatch` to a worker. Those that `ClusterActivity` creates run much less often while there are no events. | No |
