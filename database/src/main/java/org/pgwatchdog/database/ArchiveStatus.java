@@ -11,6 +11,8 @@ import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import org.pgwatchdog.command.files.DurableFiles;
+import org.pgwatchdog.database.files.Disk;
+import org.pgwatchdog.database.wal.SegmentNames;
 
 /// The directory `pg_wal/archive_status`, which records the WAL files that a server has yet to archive.
 ///

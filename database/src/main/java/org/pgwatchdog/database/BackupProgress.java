@@ -7,10 +7,12 @@ import java.util.regex.Pattern;
 ///
 /// @param totalBytes an estimate, which grows if the database does
 public record BackupProgress(long copiedBytes, long totalBytes) {
-    static final Pattern LINE = Pattern.compile("(\\d{1,15})/(\\d{1,15}) kB \\(\\d+%\\)");
+    /// Only for pgwatchdog's own modules.
+    public static final Pattern LINE = Pattern.compile("(\\d{1,15})/(\\d{1,15}) kB \\(\\d+%\\)");
 
     /// The last report in the output of `pg_basebackup`.
-    static Optional<BackupProgress> lastIn(String output) {
+    /// Only for pgwatchdog's own modules.
+    public static Optional<BackupProgress> lastIn(String output) {
         return LINE.matcher(output)
                 .results()
                 .reduce((_, later) -> later)

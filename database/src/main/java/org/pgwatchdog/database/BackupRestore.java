@@ -11,8 +11,21 @@ import java.util.regex.Pattern;
 import org.pgwatchdog.command.CommandOutcome;
 import org.pgwatchdog.command.files.DurableFiles;
 import org.pgwatchdog.command.progress.LongStep;
+import org.pgwatchdog.database.files.Disk;
+import org.pgwatchdog.database.files.FreeSpace;
+import org.pgwatchdog.database.files.HostFiles;
+import org.pgwatchdog.database.files.StartOverrides;
+import org.pgwatchdog.database.files.StorageLayout;
+import org.pgwatchdog.database.process.SuspendedServer;
+import org.pgwatchdog.database.programs.DetachedProgram;
+import org.pgwatchdog.database.programs.PostgresPrograms;
+import org.pgwatchdog.database.programs.ServerSettings;
 import org.pgwatchdog.database.rebuild.RebuildOptions;
 import org.pgwatchdog.database.rebuild.ServerRebuild;
+import org.pgwatchdog.database.replacement.BaseCopy;
+import org.pgwatchdog.database.replacement.HostFileShelter;
+import org.pgwatchdog.database.replacement.OldDatabase;
+import org.pgwatchdog.database.replacement.Transfer;
 
 /// Has the operator's command restore a backup into the data directory of a discarded database. The host's own files are in a
 /// shelter meanwhile. Every step after the command can be repeated by a later process.

@@ -11,6 +11,14 @@ import java.util.Optional;
 import org.pgwatchdog.command.files.DurableFiles;
 import org.pgwatchdog.command.files.FileMetadata;
 import org.pgwatchdog.database.configuration.TrialConfiguration;
+import org.pgwatchdog.database.files.AutoConf;
+import org.pgwatchdog.database.files.Disk;
+import org.pgwatchdog.database.files.HostFiles;
+import org.pgwatchdog.database.files.StartOverrides;
+import org.pgwatchdog.database.programs.Installation;
+import org.pgwatchdog.database.programs.PostgresPrograms;
+import org.pgwatchdog.database.programs.ServerSettings;
+import org.pgwatchdog.database.startup.ScratchDirectory;
 
 /// Changes the configuration files of a server on an operator's request. Blocks.
 public final class ConfigurationFiles {

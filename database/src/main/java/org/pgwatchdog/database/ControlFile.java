@@ -59,7 +59,8 @@ public record ControlFile(String systemId, int state, WalPosition checkpoint) {
     }
 
     /// Whether it has started as a primary, and has not shut down yet.
-    boolean isPrimaryAtWork() {
+    /// Only for pgwatchdog's own modules.
+    public boolean isPrimaryAtWork() {
         return state == IN_PRODUCTION || state == SHUTTING_DOWN;
     }
 }

@@ -20,6 +20,14 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.pgwatchdog.command.files.DurableFiles;
 import org.pgwatchdog.database.control.ServerFiles;
+import org.pgwatchdog.database.files.Disk;
+import org.pgwatchdog.database.files.StorageLayout;
+import org.pgwatchdog.database.process.ExitWatch;
+import org.pgwatchdog.database.process.Postmaster;
+import org.pgwatchdog.database.process.PreallocatedCalls;
+import org.pgwatchdog.database.process.ProcessStat;
+import org.pgwatchdog.database.process.ServerProcesses;
+import org.pgwatchdog.database.process.SuspendedServer;
 
 /// The data directory of a PostgreSQL server: what its files say about the server, and the file that makes it a standby.
 ///
@@ -29,7 +37,8 @@ import org.pgwatchdog.database.control.ServerFiles;
 @SuppressWarnings("exports")
 public record DataDirectory(Path path) implements ServerFiles {
     /// Older servers have their settings for a standby in `recovery.conf`.
-    static final int VERSION_MIN = 12;
+    /// Only for pgwatchdog's own modules.
+    public static final int VERSION_MIN = 12;
 
     private static final String STANDBY = "standby.signal";
     private static final String HELD_BACK = "held back by pgwatchdog\n";
@@ -90,13 +99,16 @@ public record DataDirectory(Path path) implements ServerFiles {
     }
 
     /// Whether a process of it runs.
-    boolean runs() throws IOException {
+    /// Only for pgwatchdog's own modules.
+    public boolean runs() throws IOException {
         return role() != Role.STOPPED;
     }
 
     /// What the server of that process does. PostgreSQL removes the two files at the end of a promotion, before it accepts
     /// the first write. It reads them only when it starts: if somebody has made one since, it goes on as it was.
-    Role role(Postmaster postmaster) throws IOException {
+    /// Only for pgwatchdog's own modules.
+    @SuppressWarnings("exports")
+    public Role role(Postmaster postmaster) throws IOException {
         for (String name : List.of(STANDBY, RECOVERY)) {
             Path file = path.resolve(name);
             if (Files.exists(file)) {
@@ -109,7 +121,8 @@ public record DataDirectory(Path path) implements ServerFiles {
     }
 
     /// Whether a server that started as a standby still is one.
-    boolean isStillStandby() {
+    /// Only for pgwatchdog's own modules.
+    public boolean isStillStandby() {
         return isMarkedStandby() || Files.exists(path.resolve(RECOVERY));
     }
 
@@ -141,7 +154,8 @@ public record DataDirectory(Path path) implements ServerFiles {
     }
 
     /// The path without symbolic links, even if the directory has been removed.
-    Path realPath() throws IOException {
+    /// Only for pgwatchdog's own modules.
+    public Path realPath() throws IOException {
         Path existing = Files.isSymbolicLink(path) ? path : Disk.nearest(path);
         return existing.toRealPath().resolve(existing.relativize(path));
     }
@@ -159,7 +173,9 @@ public record DataDirectory(Path path) implements ServerFiles {
 
     /// The first process of the running server; empty if none runs. `postmaster.pid` alone proves nothing: a server that
     /// was killed leaves it behind, and its process id may belong to another process by now.
-    Optional<Postmaster> postmaster() throws IOException {
+    /// Only for pgwatchdog's own modules.
+    @SuppressWarnings("exports")
+    public Optional<Postmaster> postmaster() throws IOException {
         long pid = line(1).map(DataDirectory::number).orElse(0L);
         // A server in single-user mode has a minus before its id. It has no clients.
         return pid > 1 ? running(pid) : Optional.empty();
@@ -196,7 +212,8 @@ public record DataDirectory(Path path) implements ServerFiles {
     }
 
     /// Whether its postmaster runs and has not completed its start. The status line is written only after the shared memory.
-    boolean isStarting() throws IOException {
+    /// Only for pgwatchdog's own modules.
+    public boolean isStarting() throws IOException {
         return runs()
                 && line(STATUS_LINE)
                         .filter(status -> !status.isEmpty() && !status.equals("starting"))
@@ -268,7 +285,8 @@ public record DataDirectory(Path path) implements ServerFiles {
         }
     }
 
-    static boolean isPostgres(long pid) throws IOException {
+    /// Only for pgwatchdog's own modules.
+    public static boolean isPostgres(long pid) throws IOException {
         Path words = ProcessStat.file(pid, "cmdline");
         String program = Files.readString(words, StandardCharsets.ISO_8859_1).split("\0", 2)[0];
         return program.endsWith("postgres") || program.endsWith("postmaster");

@@ -86,7 +86,8 @@ public record DebianCluster(String version, String name) {
     }
 
     /// The file to which `pg_ctlcluster` sends the output of the server.
-    Path log(Path root) {
+    /// Only for pgwatchdog's own modules.
+    public Path log(Path root) {
         Path link = root.resolve(CLUSTERS.subpath(0, 2)).resolve(version, name, "log");
         return Files.exists(link)
                 ? link
@@ -94,7 +95,8 @@ public record DebianCluster(String version, String name) {
     }
 
     /// Its `postgresql.conf`, as the server sees it.
-    Path configuration() {
+    /// Only for pgwatchdog's own modules.
+    public Path configuration() {
         return CLUSTERS.resolve(version, name, CONFIGURATION);
     }
 }

@@ -9,6 +9,10 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import org.pgwatchdog.command.files.DurableFiles;
 import org.pgwatchdog.command.progress.LongStep;
+import org.pgwatchdog.database.files.Disk;
+import org.pgwatchdog.database.programs.ControlData;
+import org.pgwatchdog.database.wal.SegmentNames;
+import org.pgwatchdog.database.wal.WalFiles;
 
 /// A copy of the WAL that a rewind removes. With it, an operator can recover the transactions that the primary never got.
 ///

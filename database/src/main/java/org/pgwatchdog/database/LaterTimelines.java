@@ -8,7 +8,12 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.pgwatchdog.command.files.DurableFiles;
+import org.pgwatchdog.database.files.Disk;
+import org.pgwatchdog.database.files.StartOverrides;
+import org.pgwatchdog.database.programs.ControlData;
 import org.pgwatchdog.database.timeline.TimelineFiles;
+import org.pgwatchdog.database.wal.FirstSegment;
+import org.pgwatchdog.database.wal.WalFiles;
 
 /// Implements [TimelineFiles] for one server.
 record LaterTimelines(LocalServer server) implements TimelineFiles {

@@ -18,11 +18,36 @@ import org.pgwatchdog.command.files.DurableFiles;
 import org.pgwatchdog.command.progress.LongStep;
 import org.pgwatchdog.database.control.ServerControl;
 import org.pgwatchdog.database.control.ServerRewind;
+import org.pgwatchdog.database.files.Disk;
+import org.pgwatchdog.database.files.HostFiles;
+import org.pgwatchdog.database.files.ManagedSetting;
+import org.pgwatchdog.database.files.StartOverrides;
+import org.pgwatchdog.database.files.StopNote;
+import org.pgwatchdog.database.files.Timeouts;
+import org.pgwatchdog.database.files.Writeback;
+import org.pgwatchdog.database.process.Postmaster;
+import org.pgwatchdog.database.process.PrimaryRestart;
+import org.pgwatchdog.database.process.Processes;
+import org.pgwatchdog.database.process.Shutdown;
+import org.pgwatchdog.database.process.StartupProcess;
+import org.pgwatchdog.database.process.WalReceivers;
+import org.pgwatchdog.database.programs.CollectedLog;
+import org.pgwatchdog.database.programs.ControlData;
+import org.pgwatchdog.database.programs.DetachedProgram;
+import org.pgwatchdog.database.programs.PostgresPrograms;
+import org.pgwatchdog.database.programs.ServerLog;
+import org.pgwatchdog.database.programs.ServerSettings;
 import org.pgwatchdog.database.rebuild.RebuildMethod;
 import org.pgwatchdog.database.rebuild.RebuildOptions;
 import org.pgwatchdog.database.rebuild.ServerRebuild;
+import org.pgwatchdog.database.replacement.SwapJournal;
+import org.pgwatchdog.database.rewind.Rewind;
+import org.pgwatchdog.database.startup.ScratchDirectory;
 import org.pgwatchdog.database.timeline.TimelineFiles;
 import org.pgwatchdog.database.timeline.WalContents;
+import org.pgwatchdog.database.wal.TimelineReservation;
+import org.pgwatchdog.database.wal.WalFiles;
+import org.pgwatchdog.database.wal.WalInspection;
 
 /// One PostgreSQL server of this host, and all that can be done to it without SQL: start, stop, point at a primary, rewind,
 /// copy. Each step blocks, with a limit, and throws an [IOException] that says what went wrong. One step at a time.

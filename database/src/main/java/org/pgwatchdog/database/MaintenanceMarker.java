@@ -10,6 +10,9 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import org.pgwatchdog.command.files.DurableFiles;
+import org.pgwatchdog.database.fence.PermitFile;
+import org.pgwatchdog.database.files.Disk;
+import org.pgwatchdog.database.process.ProcessStat;
 
 /// The file `maintenance` in the state directory, which records planned work on this host's servers across restarts.
 /// `primary-fence.sh` reads it, too. Thread-safe.

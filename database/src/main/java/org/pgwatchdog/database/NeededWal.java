@@ -6,6 +6,12 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import org.pgwatchdog.command.progress.LongStep;
+import org.pgwatchdog.database.files.Disk;
+import org.pgwatchdog.database.rewind.PgRewind;
+import org.pgwatchdog.database.rewind.RestoredWal;
+import org.pgwatchdog.database.rewind.RewindSource;
+import org.pgwatchdog.database.wal.SegmentNames;
+import org.pgwatchdog.database.wal.WalFiles;
 
 /// The WAL that a rewound server must replay before it is consistent: everything from the redo point of the last common checkpoint.
 ///

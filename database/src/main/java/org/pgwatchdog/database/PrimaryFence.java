@@ -12,6 +12,15 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import org.pgwatchdog.command.files.DurableFiles;
 import org.pgwatchdog.database.control.Fence;
+import org.pgwatchdog.database.fence.BootClockTimer;
+import org.pgwatchdog.database.fence.FenceThread;
+import org.pgwatchdog.database.fence.FencedServer;
+import org.pgwatchdog.database.fence.FencingPrecheck;
+import org.pgwatchdog.database.fence.Permit;
+import org.pgwatchdog.database.fence.PermitFile;
+import org.pgwatchdog.database.fence.ServerList;
+import org.pgwatchdog.database.process.Processes;
+import org.pgwatchdog.database.process.WalReceivers;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

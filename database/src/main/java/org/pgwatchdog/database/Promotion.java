@@ -5,6 +5,9 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.locks.LockSupport;
 import org.pgwatchdog.command.CommandOutcome;
+import org.pgwatchdog.database.fence.FencedServer;
+import org.pgwatchdog.database.files.StartOverrides;
+import org.pgwatchdog.database.programs.PostgresPrograms;
 
 /// Makes a primary of a server that was kept from being one. Blocks, with a limit.
 final class Promotion {

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.io.Serial;
 import java.util.regex.Pattern;
 import org.pgwatchdog.command.CommandOutcome;
+import org.pgwatchdog.database.programs.PostgresPrograms;
 
 /// A rewind was not begun, so the database is intact.
 public final class RewindRefusal extends IOException {
@@ -38,20 +39,25 @@ public final class RewindRefusal extends IOException {
         this.remedy = remedy;
     }
 
-    static RewindRefusal permanent(String cause, String remedy) {
+    /// Only for pgwatchdog's own modules.
+    public static RewindRefusal permanent(String cause, String remedy) {
         return new RewindRefusal(cause, true, false, remedy);
     }
 
-    static RewindRefusal temporary(String cause, String remedy) {
+    /// Only for pgwatchdog's own modules.
+    public static RewindRefusal temporary(String cause, String remedy) {
         return new RewindRefusal(cause, false, false, remedy);
     }
 
-    static RewindRefusal foreignFile(String cause, String remedy) {
+    /// Only for pgwatchdog's own modules.
+    public static RewindRefusal foreignFile(String cause, String remedy) {
         return new RewindRefusal(cause, false, true, remedy);
     }
 
     /// Classifies a failure of `pg_rewind` by its output. An unknown cause counts as temporary.
-    static RewindRefusal of(CommandOutcome outcome) {
+    /// Only for pgwatchdog's own modules.
+    @SuppressWarnings("exports")
+    public static RewindRefusal of(CommandOutcome outcome) {
         String cause = "pg_rewind failed: " + PostgresPrograms.complaint(outcome);
         String printed = outcome.printed();
         if (printed.contains("wal_log_hints")) {

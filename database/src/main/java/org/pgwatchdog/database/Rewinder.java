@@ -8,8 +8,17 @@ import java.util.Objects;
 import java.util.Optional;
 import org.pgwatchdog.command.CommandOutcome;
 import org.pgwatchdog.command.progress.LongStep;
-import org.pgwatchdog.database.DetachedProgram.Purpose;
 import org.pgwatchdog.database.control.ServerRewind;
+import org.pgwatchdog.database.files.HostFiles;
+import org.pgwatchdog.database.files.StartOverrides;
+import org.pgwatchdog.database.programs.DetachedProgram;
+import org.pgwatchdog.database.programs.DetachedProgram.Purpose;
+import org.pgwatchdog.database.programs.PostgresPrograms;
+import org.pgwatchdog.database.rewind.CrashRecovery;
+import org.pgwatchdog.database.rewind.PgRewind;
+import org.pgwatchdog.database.rewind.RestoredWal;
+import org.pgwatchdog.database.rewind.Rewind;
+import org.pgwatchdog.database.rewind.RewindSource;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

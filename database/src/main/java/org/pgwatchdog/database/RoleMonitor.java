@@ -12,6 +12,13 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.locks.LockSupport;
 import org.pgwatchdog.command.time.Task;
+import org.pgwatchdog.database.fence.BootClockTimer;
+import org.pgwatchdog.database.fence.FencedServer;
+import org.pgwatchdog.database.fence.Permit;
+import org.pgwatchdog.database.fence.ServerList;
+import org.pgwatchdog.database.process.Postmaster;
+import org.pgwatchdog.database.process.SuspendedServer;
+import org.pgwatchdog.database.programs.ControlData;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

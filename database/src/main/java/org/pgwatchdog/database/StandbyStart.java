@@ -10,6 +10,11 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.pgwatchdog.command.files.DurableFiles;
+import org.pgwatchdog.database.files.Disk;
+import org.pgwatchdog.database.files.StartOverrides;
+import org.pgwatchdog.database.programs.ControlData;
+import org.pgwatchdog.database.programs.ServerSettings;
+import org.pgwatchdog.database.wal.WalFiles;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

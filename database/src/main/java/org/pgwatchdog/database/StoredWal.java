@@ -3,6 +3,7 @@ package org.pgwatchdog.database;
 import java.io.IOException;
 import java.util.List;
 import java.util.OptionalLong;
+import org.pgwatchdog.database.wal.WalFiles;
 
 /// How far the WAL in a data directory goes, found without the help of a running server.
 ///

@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.pgwatchdog.database.wal.WalFiles;
 
 /// The timeline of a server. Each promotion begins a higher one, and leaves a file about it in the log's directory, which a
 /// standby fetches, too. PostgreSQL itself finds the newest one by these files.

@@ -42,7 +42,8 @@ public final class TimelineHistory {
     }
 
     /// The ancestors of a timeline in this data directory; none if its history file is missing.
-    static List<WalPosition> read(DataDirectory data, long timeline) throws IOException {
+    /// Only for pgwatchdog's own modules.
+    public static List<WalPosition> read(DataDirectory data, long timeline) throws IOException {
         try {
             return parse(
                     Files.readString(

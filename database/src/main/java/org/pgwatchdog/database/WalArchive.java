@@ -9,6 +9,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.pgwatchdog.command.CommandOutcome;
 import org.pgwatchdog.command.time.TimeLimit;
+import org.pgwatchdog.database.programs.ServerSettings;
+import org.pgwatchdog.database.programs.ServerShell;
 
 /// The WAL archive of a server, reached through the operator's `archive_command` and `restore_command`. The server need not
 /// run. Blocks, with a limit.
@@ -128,7 +130,8 @@ public final class WalArchive {
     }
 
     /// Replaces PostgreSQL's placeholders. `%r` gets the lowest possible name, so that a command removes no older file.
-    static String expand(String command, String name, String path) {
+    /// Only for pgwatchdog's own modules.
+    public static String expand(String command, String name, String path) {
         return PLACEHOLDER
                 .matcher(command)
                 .replaceAll(found ->

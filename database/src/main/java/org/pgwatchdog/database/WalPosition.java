@@ -29,7 +29,8 @@ public record WalPosition(long timeline, long offset) implements Comparable<WalP
 
     /// Reads the output of `pg_controldata` in English. A promotion shows in the end of the recovery first, and in the last
     /// checkpoint only later.
-    static WalPosition ofControlData(String text) throws IOException {
+    /// Only for pgwatchdog's own modules.
+    public static WalPosition ofControlData(String text) throws IOException {
         WalPosition checkpoint = read(text, CHECKPOINT_TIMELINE, CHECKPOINT);
         WalPosition recovery = read(text, RECOVERY_TIMELINE, RECOVERY);
         return checkpoint.compareTo(recovery) > 0 ? checkpoint : recovery;

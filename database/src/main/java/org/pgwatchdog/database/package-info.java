@@ -5,6 +5,8 @@
 /// Signals are sent through the foreign function interface: run Java with `--enable-native-access`. 64-bit
 /// Linux.
 ///
+/// The subpackages `files`, `process`, `programs` and `wal` give access to a server. `fence`, `startup`, `replacement` and `rewind` build on them.
+///
 /// **Repairs that outlive the daemon.** `DetachedProgram` records a long program in `state_dir`, and runs it in a `ProgramShell`,
 /// which stores its output and exit status. While the record exists, the server is `repairing`, and the `StandbySupervisor` of the
 /// next process completes the repair before it consults `Upkeep`.

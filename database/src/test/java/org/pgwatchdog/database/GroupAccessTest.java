@@ -10,6 +10,11 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.pgwatchdog.command.files.FileMetadata;
+import org.pgwatchdog.database.files.Disk;
+import org.pgwatchdog.database.files.HostFiles;
+import org.pgwatchdog.database.files.ManagedSetting;
+import org.pgwatchdog.database.files.StartOverrides;
+import org.pgwatchdog.database.wal.TimelineReservation;
 
 /// The modes of the files that pgwatchdog writes in a data directory, without and with `initdb -g`.
 class GroupAccessTest {

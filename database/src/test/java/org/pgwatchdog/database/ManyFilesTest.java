@@ -13,6 +13,10 @@ import org.pgwatchdog.command.CommandLine;
 import org.pgwatchdog.command.CommandOutcome;
 import org.pgwatchdog.command.CommandRunner;
 import org.pgwatchdog.command.progress.LongStep;
+import org.pgwatchdog.database.files.Disk;
+import org.pgwatchdog.database.replacement.FileAccess;
+import org.pgwatchdog.database.wal.TimelineReservation;
+import org.pgwatchdog.database.wal.WalFiles;
 
 /// Directories with more entries than the heap could hold.
 @Tag("slow")

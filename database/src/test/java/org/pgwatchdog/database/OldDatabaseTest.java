@@ -16,6 +16,9 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.pgwatchdog.command.progress.LongStep;
+import org.pgwatchdog.database.files.FileTrees;
+import org.pgwatchdog.database.files.StorageLayout;
+import org.pgwatchdog.database.replacement.OldDatabase;
 
 /// What a discarded database leaves, and for how long it counts as discarded.
 class OldDatabaseTest {

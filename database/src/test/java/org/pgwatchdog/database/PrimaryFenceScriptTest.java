@@ -23,6 +23,16 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.pgwatchdog.command.Account;
 import org.pgwatchdog.command.files.FileMetadata;
+import org.pgwatchdog.database.fence.Permit;
+import org.pgwatchdog.database.fence.PermitFile;
+import org.pgwatchdog.database.fence.ServerList;
+import org.pgwatchdog.database.files.Disk;
+import org.pgwatchdog.database.files.HostFiles;
+import org.pgwatchdog.database.files.StartOverrides;
+import org.pgwatchdog.database.files.StopNote;
+import org.pgwatchdog.database.process.Postmaster;
+import org.pgwatchdog.database.process.PreallocatedCalls;
+import org.pgwatchdog.database.process.ProcessStat;
 import org.pgwatchdog.session.testing.PostgresServer;
 
 /// What `primary-fence.sh` does without a pgwatchdog.

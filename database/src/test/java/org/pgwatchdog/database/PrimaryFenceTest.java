@@ -27,6 +27,11 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.pgwatchdog.database.fence.BootClockTimer;
+import org.pgwatchdog.database.fence.FencedServer;
+import org.pgwatchdog.database.fence.ServerList;
+import org.pgwatchdog.database.process.ProcessStat;
+import org.pgwatchdog.database.process.WalReceivers;
 import org.pgwatchdog.session.testing.PostgresServer;
 
 /// The fence of a real PostgreSQL.

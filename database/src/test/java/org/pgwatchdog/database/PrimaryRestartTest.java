@@ -10,6 +10,7 @@ import java.time.Duration;
 import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.pgwatchdog.database.process.PrimaryRestart;
 
 /// A real server that starts as slowly as the test writes its `pg_ident.conf`, which is a named pipe.
 @Tag("slow")

@@ -11,6 +11,8 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
+import org.pgwatchdog.database.replacement.FileAccess;
+import org.pgwatchdog.database.rewind.Rewind;
 
 class RewindFilesTest {
     /// The PostgreSQL that the demonstration unpacks is such an installation.

@@ -10,6 +10,12 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.pgwatchdog.database.fence.BootClockTimer;
+import org.pgwatchdog.database.fence.FencedServer;
+import org.pgwatchdog.database.fence.ServerList;
+import org.pgwatchdog.database.process.Postmaster;
+import org.pgwatchdog.database.process.ProcessStat;
+import org.pgwatchdog.database.process.Shutdown;
 import org.pgwatchdog.session.testing.BusyCheckpointer;
 
 /// Real servers whose fast shutdown would never finish.

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
+import org.pgwatchdog.database.files.StartOverrides;
 
 final class StandbyStartTest {
     @Test

@@ -8,6 +8,8 @@ import java.nio.file.StandardOpenOption;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.pgwatchdog.database.programs.ServerLog;
+import org.pgwatchdog.database.startup.ScratchDirectory;
 import org.pgwatchdog.session.testing.PostgresServer;
 
 @Tag("slow")

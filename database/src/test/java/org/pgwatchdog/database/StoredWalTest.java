@@ -3,6 +3,7 @@ package org.pgwatchdog.database;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
+import org.pgwatchdog.database.programs.ControlData;
 
 /// What is read from the files of a real server equals what PostgreSQL itself says.
 class StoredWalTest {

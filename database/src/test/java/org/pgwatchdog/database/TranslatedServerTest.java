@@ -11,6 +11,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.pgwatchdog.command.CommandOutcome;
+import org.pgwatchdog.database.programs.CollectedLog;
+import org.pgwatchdog.database.programs.PostgresPrograms;
+import org.pgwatchdog.database.rewind.PgRewind;
 import org.pgwatchdog.session.testing.PostgresServer;
 
 @Tag("slow")

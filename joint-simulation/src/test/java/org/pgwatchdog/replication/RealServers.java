@@ -12,6 +12,7 @@ import org.pgwatchdog.database.Upstream;
 import org.pgwatchdog.database.WalPosition;
 import org.pgwatchdog.database.timeline.WalContents;
 import org.pgwatchdog.replication.rules.Report;
+import org.pgwatchdog.replication.sql.SqlSession;
 import org.pgwatchdog.session.SessionException;
 import org.pgwatchdog.simulator.replication.ComparedServers;
 import org.pgwatchdog.simulator.replication.Operation;

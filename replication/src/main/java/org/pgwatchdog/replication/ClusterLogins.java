@@ -9,13 +9,14 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.pgwatchdog.database.LocalServer;
-import org.pgwatchdog.replication.ServerProfile.Source;
 import org.pgwatchdog.replication.hba.HbaFile;
 import org.pgwatchdog.replication.hba.HbaFile.Dialect;
 import org.pgwatchdog.replication.hba.HbaRule;
 import org.pgwatchdog.replication.hba.Login;
 import org.pgwatchdog.replication.hba.Login.Encryption;
 import org.pgwatchdog.replication.hba.Match;
+import org.pgwatchdog.replication.parameters.ServerProfile.Source;
+import org.pgwatchdog.replication.sql.Sql;
 
 /// The logins over TCP on which the cluster depends: those of the standbys, of `pg_rewind` and of the health checks, from
 /// each host of a backend.

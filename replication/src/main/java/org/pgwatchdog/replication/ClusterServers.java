@@ -22,6 +22,8 @@ import org.pgwatchdog.command.time.TimeLimit;
 import org.pgwatchdog.command.time.Waits;
 import org.pgwatchdog.database.control.ServerControl;
 import org.pgwatchdog.replication.epoch.Terms;
+import org.pgwatchdog.replication.member.RecordStore;
+import org.pgwatchdog.replication.observation.CommitProbe;
 import org.pgwatchdog.replication.planned.HostShutdown;
 import org.pgwatchdog.replication.rules.ClusterRecord;
 import org.pgwatchdog.replication.rules.Details;
@@ -35,6 +37,9 @@ import org.pgwatchdog.replication.rules.Rollback;
 import org.pgwatchdog.replication.rules.Trouble;
 import org.pgwatchdog.replication.rules.Upkeep;
 import org.pgwatchdog.replication.session.Connector;
+import org.pgwatchdog.replication.step.LongRequests;
+import org.pgwatchdog.replication.step.Polling;
+import org.pgwatchdog.replication.step.StepFailure;
 
 /// Gets an order to any database: directly on this host, else to the node beside it, else by SQL. Keeps the last report of
 /// each. Thread-safe.

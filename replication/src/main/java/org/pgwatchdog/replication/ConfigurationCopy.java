@@ -14,9 +14,12 @@ import java.util.Properties;
 import java.util.stream.Stream;
 import org.pgwatchdog.database.ConfigurationFiles;
 import org.pgwatchdog.database.LocalServer;
-import org.pgwatchdog.replication.ServerProfile.Origin;
-import org.pgwatchdog.replication.ServerProfile.Setting;
-import org.pgwatchdog.replication.ServerProfile.Source;
+import org.pgwatchdog.replication.parameters.Confidential;
+import org.pgwatchdog.replication.parameters.ServerProfile.Origin;
+import org.pgwatchdog.replication.parameters.ServerProfile.Setting;
+import org.pgwatchdog.replication.parameters.ServerProfile.Source;
+import org.pgwatchdog.replication.parameters.SettingComparison;
+import org.pgwatchdog.replication.sql.Sql;
 
 /// What the configuration files of a server contain, without passwords. Each node keeps this copy in the data directory,
 /// where `replication_user` can read it from other hosts.
@@ -25,9 +28,12 @@ import org.pgwatchdog.replication.ServerProfile.Source;
 /// `timezone` or `statement_timeout`, and only a superuser can read pg_ident.conf and the options in pg_hba.conf.
 public final class ConfigurationCopy {
     /// The custom parameter that lists the parameters and files whose differences are not reported.
-    static final String INTENDED = "pgwatchdog.intended_differences";
+    /// Only for pgwatchdog's own modules.
+    public static final String INTENDED = "pgwatchdog.intended_differences";
 
-    static final String HBA = "pg_hba.conf";
+    /// Only for pgwatchdog's own modules.
+    public static final String HBA = "pg_hba.conf";
+
     static final String IDENT = "pg_ident.conf";
 
     private static final String FILE = "pgwatchdog.configuration";

@@ -9,10 +9,13 @@ import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
-import org.pgwatchdog.replication.ServerProfile.Setting;
 import org.pgwatchdog.replication.advice.HostWording;
 import org.pgwatchdog.replication.fitness.FindingKind;
 import org.pgwatchdog.replication.hba.HbaRule;
+import org.pgwatchdog.replication.parameters.AccessRuleComparison;
+import org.pgwatchdog.replication.parameters.ServerProfile;
+import org.pgwatchdog.replication.parameters.ServerProfile.Setting;
+import org.pgwatchdog.replication.parameters.SettingComparison;
 import org.pgwatchdog.replication.rules.HostFinding;
 
 /// The configurations of the primary and of this host's server, prepared for a comparison.

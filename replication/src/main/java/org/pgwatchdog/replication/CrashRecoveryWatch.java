@@ -10,11 +10,13 @@ import org.pgwatchdog.command.time.PeriodicWatch;
 import org.pgwatchdog.command.time.TimeLimit;
 import org.pgwatchdog.database.LocalServer;
 import org.pgwatchdog.database.StoredWal;
+import org.pgwatchdog.replication.observation.CrashRecoveryProgress;
 import org.pgwatchdog.replication.rules.ClusterView;
 import org.pgwatchdog.replication.rules.Details;
 import org.pgwatchdog.replication.rules.Forecast;
 import org.pgwatchdog.replication.rules.Report;
 import org.pgwatchdog.replication.rules.Trouble;
+import org.pgwatchdog.replication.step.StepFailure;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -10,11 +10,13 @@ import org.pgwatchdog.command.time.Waits;
 import org.pgwatchdog.database.ArchiveStatus;
 import org.pgwatchdog.database.LocalServer;
 import org.pgwatchdog.database.WalPosition;
+import org.pgwatchdog.replication.member.RecordStore;
 import org.pgwatchdog.replication.rules.ClusterRecord;
 import org.pgwatchdog.replication.rules.ClusterView;
 import org.pgwatchdog.replication.rules.Report;
 import org.pgwatchdog.replication.rules.SynchronousMode;
 import org.pgwatchdog.replication.rules.Trouble;
+import org.pgwatchdog.replication.step.StepFailure;
 
 /// Applies the [RebuildRules] before the files of a server are destroyed. Blocks.
 ///

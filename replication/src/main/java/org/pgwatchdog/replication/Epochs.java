@@ -4,9 +4,11 @@ import org.pgwatchdog.replication.epoch.Epoch;
 import org.pgwatchdog.replication.epoch.FullRecord;
 import org.pgwatchdog.replication.epoch.Promotions;
 import org.pgwatchdog.replication.epoch.Terms;
+import org.pgwatchdog.replication.member.RecordStore;
 import org.pgwatchdog.replication.report.OwnPromotion;
 import org.pgwatchdog.replication.rules.ClusterRecord;
 import org.pgwatchdog.replication.rules.Report;
+import org.pgwatchdog.replication.step.StepFailure;
 
 /// Enforces the [Epoch] of the cluster record on one node. Blocks, with a limit. Thread-safe.
 record Epochs(ClusterServers databases) {

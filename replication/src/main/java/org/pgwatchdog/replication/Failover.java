@@ -28,6 +28,8 @@ import org.pgwatchdog.replication.rules.Details;
 import org.pgwatchdog.replication.rules.FailoverLimits;
 import org.pgwatchdog.replication.rules.Report;
 import org.pgwatchdog.replication.rules.Succession;
+import org.pgwatchdog.replication.step.Polling;
+import org.pgwatchdog.replication.step.StepFailure;
 
 /// Carries out a PostgreSQL failover or switchover by executing the steps that [Succession] returns. Its methods block,
 /// and only one thread may use it.

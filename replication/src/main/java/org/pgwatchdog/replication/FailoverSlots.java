@@ -5,6 +5,8 @@ import java.util.List;
 import java.util.regex.Pattern;
 import org.pgwatchdog.replication.rules.LogicalSlots;
 import org.pgwatchdog.replication.rules.Report;
+import org.pgwatchdog.replication.sql.Sql;
+import org.pgwatchdog.replication.step.StepFailure;
 import org.pgwatchdog.session.SessionException;
 
 /// The part of PostgreSQL's slot synchronization that depends on a server's role. It applies to a server of this host with
@@ -34,9 +36,6 @@ record FailoverSlots(ManagedServer database) {
 
     /// Drops an unused slot of a standby, so that PostgreSQL can replace it by a copy of the primary's.
     void drop(String name) throws SessionException {
-        database.sql()
-                .ask(
-                        "SELECT pg_drop_replication_slot(" + Sql.literal(name) + ")",
-                        ManagedServer.WRITE);
+        database.sql().ask("SELECT pg_drop_replication_slot(" + Sql.literal(name) + ")", Sql.WRITE);
     }
 }

@@ -10,6 +10,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import org.pgwatchdog.command.time.Waits;
 import org.pgwatchdog.replication.rules.ClusterView;
+import org.pgwatchdog.replication.step.StepFailure;
 
 /// Takes the databases of a host out of service before that host shuts down: a standby is detached, and the primary is
 /// replaced by a switchover. Thread-safe; all methods block, with a limit.

@@ -15,6 +15,9 @@ import org.pgwatchdog.database.LocalServer;
 import org.pgwatchdog.database.Upstream;
 import org.pgwatchdog.database.control.ServerControl;
 import org.pgwatchdog.replication.epoch.Terms;
+import org.pgwatchdog.replication.observation.LastAnswer;
+import org.pgwatchdog.replication.observation.ReplayMonitor;
+import org.pgwatchdog.replication.observation.StatusCollector;
 import org.pgwatchdog.replication.report.Measurements;
 import org.pgwatchdog.replication.report.ReplayTime;
 import org.pgwatchdog.replication.rules.Confirmations;
@@ -28,6 +31,12 @@ import org.pgwatchdog.replication.rules.WalHistory;
 import org.pgwatchdog.replication.session.Connector;
 import org.pgwatchdog.replication.session.ServerSession;
 import org.pgwatchdog.replication.session.SlotSession;
+import org.pgwatchdog.replication.sql.Sql;
+import org.pgwatchdog.replication.sql.SqlSession;
+import org.pgwatchdog.replication.sql.UnloggedData;
+import org.pgwatchdog.replication.sql.WalReceiverProcess;
+import org.pgwatchdog.replication.step.Polling;
+import org.pgwatchdog.replication.step.StepFailure;
 import org.pgwatchdog.session.SessionException;
 
 /// Carries out orders on one database: with its files and programs if it is on this host, otherwise by SQL as far as that
@@ -35,9 +44,6 @@ import org.pgwatchdog.session.SessionException;
 final class ManagedServer implements AutoCloseable {
     /// Until a receiver has ended.
     private static final Duration CUT_OFF = Duration.ofSeconds(3);
-
-    /// For a statement that writes a file.
-    static final Duration WRITE = Duration.ofSeconds(3);
 
     /// From this version on PostgreSQL takes up a new `primary_conninfo` without a restart.
     private static final int RELOADS = 13;

@@ -7,11 +7,14 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.pgwatchdog.database.ConfigurationFiles;
-import org.pgwatchdog.replication.ServerProfile.Origin;
-import org.pgwatchdog.replication.ServerProfile.Setting;
-import org.pgwatchdog.replication.ServerProfile.Source;
 import org.pgwatchdog.replication.configuration.ServerResult;
 import org.pgwatchdog.replication.configuration.StoredChange;
+import org.pgwatchdog.replication.parameters.Confidential;
+import org.pgwatchdog.replication.parameters.ParameterValidation;
+import org.pgwatchdog.replication.parameters.ServerProfile.Origin;
+import org.pgwatchdog.replication.parameters.ServerProfile.Setting;
+import org.pgwatchdog.replication.parameters.ServerProfile.Source;
+import org.pgwatchdog.replication.sql.Sql;
 
 /// Sets or resets one parameter in `postgresql.auto.conf`. The server need not run.
 final class ParameterEdit implements ServerConfigurator.Edit {

@@ -18,7 +18,10 @@ import org.pgwatchdog.replication.hba.Login;
 import org.pgwatchdog.replication.hba.OwnHostAlias;
 import org.pgwatchdog.replication.login.LoginProblem;
 import org.pgwatchdog.replication.login.ReplicationLogin;
+import org.pgwatchdog.replication.parameters.ServerProfile;
 import org.pgwatchdog.replication.rules.SynchronousStandbys;
+import org.pgwatchdog.replication.sql.Sql;
+import org.pgwatchdog.replication.step.StepFailure;
 import org.pgwatchdog.session.SessionException;
 
 /// What a running PostgreSQL of this host lacks for `manage_replication`, for `setup` and `doctor`. Asks it with `psql` as the

@@ -18,13 +18,16 @@ import org.pgwatchdog.command.time.Task;
 import org.pgwatchdog.command.time.TimeLimit;
 import org.pgwatchdog.database.LocalServer;
 import org.pgwatchdog.replication.ReplicationPlan.Member;
-import org.pgwatchdog.replication.ServerProfile.Source;
 import org.pgwatchdog.replication.advice.HostWording;
 import org.pgwatchdog.replication.fitness.FindingKind;
 import org.pgwatchdog.replication.hba.OwnHostAlias;
 import org.pgwatchdog.replication.inspection.HostComparison;
 import org.pgwatchdog.replication.login.LoginProblem;
+import org.pgwatchdog.replication.parameters.HostRequirements;
+import org.pgwatchdog.replication.parameters.ServerProfile;
+import org.pgwatchdog.replication.parameters.ServerProfile.Source;
 import org.pgwatchdog.replication.rules.HostFinding;
+import org.pgwatchdog.replication.sql.Sql;
 import org.pgwatchdog.session.LoginTarget;
 import org.pgwatchdog.session.SessionException;
 

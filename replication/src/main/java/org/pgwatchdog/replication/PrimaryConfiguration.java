@@ -8,10 +8,14 @@ import java.util.Optional;
 import java.util.TreeMap;
 import org.pgwatchdog.command.time.TimeLimit;
 import org.pgwatchdog.database.LocalServer;
-import org.pgwatchdog.replication.ServerProfile.Setting;
-import org.pgwatchdog.replication.ServerProfile.Source;
 import org.pgwatchdog.replication.advice.HostWording;
+import org.pgwatchdog.replication.parameters.Confidential;
+import org.pgwatchdog.replication.parameters.HarmfulValues;
+import org.pgwatchdog.replication.parameters.ServerProfile;
+import org.pgwatchdog.replication.parameters.ServerProfile.Setting;
+import org.pgwatchdog.replication.parameters.ServerProfile.Source;
 import org.pgwatchdog.replication.rules.HostFinding;
+import org.pgwatchdog.replication.sql.Sql;
 
 /// What a joining host takes over from the cluster's primary.
 ///

@@ -16,6 +16,8 @@ import org.pgwatchdog.replication.rules.FailoverLimits;
 import org.pgwatchdog.replication.rules.Report;
 import org.pgwatchdog.replication.rules.Slots;
 import org.pgwatchdog.replication.session.ServerSession;
+import org.pgwatchdog.replication.step.Polling;
+import org.pgwatchdog.replication.step.StepFailure;
 import org.pgwatchdog.session.SessionException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

@@ -20,6 +20,7 @@ import org.pgwatchdog.replication.rules.ClusterView;
 import org.pgwatchdog.replication.rules.Report;
 import org.pgwatchdog.replication.rules.Slots;
 import org.pgwatchdog.replication.rules.Trouble;
+import org.pgwatchdog.replication.step.StepFailure;
 import org.pgwatchdog.session.SessionException;
 
 /// Replaces the files of a server with a base backup of the primary or with a restored backup. One thread.

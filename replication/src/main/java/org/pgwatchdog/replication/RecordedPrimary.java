@@ -75,7 +75,7 @@ record RecordedPrimary(ClusterServers databases, Cluster cluster) implements Rec
         return stored.base().isUnknown() ? withoutRecord() : naming(stored, List.of());
     }
 
-    /// Stores this server as the primary, with the outcomes of [RecordStore#replace].
+    /// Stores this server as the primary, with the outcomes of `RecordStore.replace`.
     FullRecord enter(FullRecord record, Report server) {
         FullRecord next = record.adopting(server);
         FullRecord stored = databases.records().replace(record, next);

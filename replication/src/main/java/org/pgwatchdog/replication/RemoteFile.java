@@ -4,6 +4,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
+import org.pgwatchdog.replication.sql.Sql;
 import org.pgwatchdog.session.LoginTarget;
 import org.pgwatchdog.session.PoolPassword;
 import org.pgwatchdog.session.SessionException;

@@ -2,11 +2,13 @@ package org.pgwatchdog.replication;
 
 import java.io.IOException;
 import org.pgwatchdog.replication.epoch.FullRecord;
+import org.pgwatchdog.replication.member.RecordStore;
 import org.pgwatchdog.replication.report.WalEnd;
 import org.pgwatchdog.replication.rules.Report;
 import org.pgwatchdog.replication.rules.Rollback;
 import org.pgwatchdog.replication.rules.Trouble;
 import org.pgwatchdog.replication.rules.WalHistory;
+import org.pgwatchdog.replication.step.StepFailure;
 
 /// Checks that the primary has every commit that a server may have confirmed, before that server is rewound or replaced
 /// automatically. It does not rely on the failover's comparison or on this node's copy of the record. Blocks.

@@ -6,6 +6,7 @@ import org.pgwatchdog.command.time.Task;
 import org.pgwatchdog.replication.rules.FailoverPace;
 import org.pgwatchdog.replication.rules.Report;
 import org.pgwatchdog.replication.rules.Trouble;
+import org.pgwatchdog.replication.step.Polling;
 
 /// Keeps the [FailoverPace] of this node, and tells the other nodes about each failover, because any of them may lead next.
 /// Thread-safe; never blocks.

@@ -20,6 +20,7 @@ import org.pgwatchdog.database.LocalServer;
 import org.pgwatchdog.database.control.ServerControl;
 import org.pgwatchdog.replication.epoch.RecordAuthority;
 import org.pgwatchdog.replication.epoch.Terms;
+import org.pgwatchdog.replication.observation.LagSample;
 import org.pgwatchdog.replication.report.Outage;
 import org.pgwatchdog.replication.rules.ClusterRecord;
 import org.pgwatchdog.replication.rules.ClusterView;
@@ -34,6 +35,9 @@ import org.pgwatchdog.replication.rules.Rollback;
 import org.pgwatchdog.replication.rules.Succession;
 import org.pgwatchdog.replication.rules.SynchronousMode;
 import org.pgwatchdog.replication.session.Connector;
+import org.pgwatchdog.replication.sql.SqlConnector;
+import org.pgwatchdog.replication.step.Polling;
+import org.pgwatchdog.replication.step.StepFailure;
 
 /// Replication as one node manages it. Thread-safe; all but [#start] and [#changed] block, with a limit.
 public final class Replication implements AutoCloseable {

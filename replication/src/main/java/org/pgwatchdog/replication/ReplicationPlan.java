@@ -12,6 +12,7 @@ import org.pgwatchdog.replication.rules.Report;
 import org.pgwatchdog.replication.rules.Slots;
 import org.pgwatchdog.replication.rules.Trouble;
 import org.pgwatchdog.replication.slots.SlotPolicy;
+import org.pgwatchdog.replication.step.StepFailure;
 import org.pgwatchdog.session.Credential;
 import org.pgwatchdog.session.LoginTarget;
 import org.pgwatchdog.session.PoolPassword;
@@ -33,7 +34,8 @@ public record ReplicationPlan(
         boolean autoCopy,
         SlotPolicy slotPolicy) {
     /// The database in which everything is asked, and in which the user needs its rights.
-    static final String DATABASE = "postgres";
+    /// Only for pgwatchdog's own modules.
+    public static final String DATABASE = "postgres";
 
     /// A source that vanishes ends a connection after half a minute, not after the kernel's two hours.
     private static final String LIMITS =
@@ -75,7 +77,8 @@ public record ReplicationPlan(
     }
 
     /// The backend with this `application_name`; negative if there is none.
-    int backendNamed(String name) {
+    /// Only for pgwatchdog's own modules.
+    public int backendNamed(String name) {
         return members.stream()
                 .filter(one -> one.name().equalsIgnoreCase(name))
                 .mapToInt(Member::backend)
@@ -107,7 +110,8 @@ public record ReplicationPlan(
     }
 
     /// The backend that a `primary_conninfo` names.
-    int sourceOf(String conninfo) {
+    /// Only for pgwatchdog's own modules.
+    public int sourceOf(String conninfo) {
         if (conninfo.isBlank()) {
             return Report.Receiver.NOBODY;
         }
@@ -135,7 +139,8 @@ public record ReplicationPlan(
     }
 
     /// An ordinary login of `replication_user` to that backend.
-    LoginTarget login(Member member, String applicationName) {
+    /// Only for pgwatchdog's own modules.
+    public LoginTarget login(Member member, String applicationName) {
         return new LoginTarget(
                 member.host(), member.port(), DATABASE, user, password, applicationName);
     }

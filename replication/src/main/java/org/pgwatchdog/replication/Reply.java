@@ -5,6 +5,7 @@ import org.jspecify.annotations.Nullable;
 import org.pgwatchdog.replication.rules.Report;
 import org.pgwatchdog.replication.rules.Trouble;
 import org.pgwatchdog.replication.rules.WalHistory;
+import org.pgwatchdog.replication.step.StepFailure;
 
 /// The answer to an [Order].
 ///

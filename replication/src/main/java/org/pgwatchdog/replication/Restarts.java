@@ -15,6 +15,9 @@ import org.pgwatchdog.replication.rules.Report;
 import org.pgwatchdog.replication.rules.Trouble;
 import org.pgwatchdog.replication.rules.Upkeep;
 import org.pgwatchdog.replication.rules.WalHistory;
+import org.pgwatchdog.replication.sql.Sql;
+import org.pgwatchdog.replication.step.Polling;
+import org.pgwatchdog.replication.step.StepFailure;
 import org.pgwatchdog.session.SessionException;
 
 /// The nodes' part of a [RollingRestart]. Blocks, with a limit.

@@ -9,6 +9,7 @@ import org.pgwatchdog.database.control.ServerRewind;
 import org.pgwatchdog.database.rebuild.ProgramContinues;
 import org.pgwatchdog.replication.StandbyActions.Basis;
 import org.pgwatchdog.replication.rules.Trouble;
+import org.pgwatchdog.replication.step.StepFailure;
 
 /// Rewinds a server that has diverged from the primary. One thread.
 final class RewindRepair {

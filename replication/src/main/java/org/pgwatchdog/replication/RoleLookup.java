@@ -1,6 +1,7 @@
 package org.pgwatchdog.replication;
 
 import java.util.List;
+import org.pgwatchdog.replication.sql.Sql;
 import org.pgwatchdog.session.LoginTarget;
 import org.pgwatchdog.session.PoolPassword;
 import org.pgwatchdog.session.SessionException;

@@ -7,6 +7,7 @@ import java.util.stream.Collectors;
 import org.pgwatchdog.database.LocalServer;
 import org.pgwatchdog.replication.Prerequisites.Lack;
 import org.pgwatchdog.replication.Prerequisites.Place;
+import org.pgwatchdog.replication.sql.Sql;
 import org.pgwatchdog.session.SessionSettings;
 
 /// The statements that make a role independent of the privileges of `PUBLIC` and of the defaults for applications, which an

@@ -14,6 +14,7 @@ import java.util.stream.Stream;
 import org.pgwatchdog.command.progress.LongStep;
 import org.pgwatchdog.command.scheduling.Scheduler;
 import org.pgwatchdog.command.time.Waits;
+import org.pgwatchdog.replication.parameters.Confidential;
 import org.pgwatchdog.replication.planned.CatchUp;
 import org.pgwatchdog.replication.planned.Preparation;
 import org.pgwatchdog.replication.rules.Details;
@@ -21,6 +22,7 @@ import org.pgwatchdog.replication.rules.MaintenanceMode;
 import org.pgwatchdog.replication.rules.Report;
 import org.pgwatchdog.replication.rules.RestartPlan;
 import org.pgwatchdog.replication.rules.Trouble;
+import org.pgwatchdog.replication.step.StepFailure;
 
 /// Restarts all servers, one at a time, in the order of a [RestartPlan]. It runs in the operator's process. The nodes complete
 /// each step by themselves, so it can be interrupted and repeated at any time. Blocks. One thread.

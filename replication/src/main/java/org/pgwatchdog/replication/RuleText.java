@@ -19,6 +19,7 @@ import org.pgwatchdog.replication.hba.HbaRule;
 import org.pgwatchdog.replication.hba.HbaRule.Name;
 import org.pgwatchdog.replication.hba.Login;
 import org.pgwatchdog.replication.hba.Match;
+import org.pgwatchdog.replication.parameters.Confidential;
 
 /// Operations on the text of pg_hba.conf and pg_ident.conf. Bytes are represented as Latin-1 characters.
 public final class RuleText {

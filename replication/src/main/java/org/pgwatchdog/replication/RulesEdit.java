@@ -10,9 +10,9 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.pgwatchdog.database.ConfigurationFiles;
 import org.pgwatchdog.database.LocalServer;
-import org.pgwatchdog.replication.ServerProfile.Source;
 import org.pgwatchdog.replication.hba.HbaRule;
 import org.pgwatchdog.replication.hba.HbaView;
+import org.pgwatchdog.replication.parameters.ServerProfile.Source;
 
 /// Replaces pg_hba.conf and pg_ident.conf by those of another host.
 final class RulesEdit implements ServerConfigurator.Edit {

@@ -13,10 +13,13 @@ import org.pgwatchdog.database.LocalServer;
 import org.pgwatchdog.database.messages.ProgramFailure;
 import org.pgwatchdog.replication.ConfigurationChange.Effect;
 import org.pgwatchdog.replication.ConfigurationChange.Outcome;
-import org.pgwatchdog.replication.ServerProfile.Source;
 import org.pgwatchdog.replication.configuration.ConfiguredServer;
 import org.pgwatchdog.replication.configuration.ServerResult;
 import org.pgwatchdog.replication.configuration.StoredChange;
+import org.pgwatchdog.replication.parameters.ServerProfile.Source;
+import org.pgwatchdog.replication.sql.Sql;
+import org.pgwatchdog.replication.step.Polling;
+import org.pgwatchdog.replication.step.StepFailure;
 import org.pgwatchdog.session.SessionException;
 
 /// Checks and applies a [ConfigurationChange] on one server of this host. Blocks, with a limit. Thread-safe.

@@ -22,6 +22,7 @@ import org.pgwatchdog.replication.slots.SlotChange.Action;
 import org.pgwatchdog.replication.slots.SlotState;
 import org.pgwatchdog.replication.slots.StandbySlots;
 import org.pgwatchdog.replication.slots.WalDisk;
+import org.pgwatchdog.replication.step.Polling;
 import org.pgwatchdog.session.SessionException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

@@ -12,6 +12,7 @@ import org.pgwatchdog.command.time.TimeLimit;
 import org.pgwatchdog.replication.rules.ClusterRecord;
 import org.pgwatchdog.replication.rules.Fitness;
 import org.pgwatchdog.replication.rules.Report;
+import org.pgwatchdog.replication.step.StepFailure;
 
 /// Distinguishes a server that is only slow from one that has failed (docs/failover/replication.md, "A slow primary"). Thread-safe; the
 /// methods block for a few seconds at most, unless they say otherwise.

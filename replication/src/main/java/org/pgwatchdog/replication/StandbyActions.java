@@ -14,6 +14,8 @@ import org.pgwatchdog.replication.rules.Slots;
 import org.pgwatchdog.replication.rules.Trouble;
 import org.pgwatchdog.replication.rules.Upkeep;
 import org.pgwatchdog.replication.rules.WalHistory;
+import org.pgwatchdog.replication.step.BackgroundCheckpoint;
+import org.pgwatchdog.replication.step.StepFailure;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -7,6 +7,8 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 import org.pgwatchdog.command.scheduling.Scheduler;
 import org.pgwatchdog.command.time.PeriodicWatch;
+import org.pgwatchdog.replication.archive.ArchiveBacklog;
+import org.pgwatchdog.replication.archive.InheritedWal;
 import org.pgwatchdog.replication.rules.ClusterRecord;
 import org.pgwatchdog.replication.rules.ClusterView;
 import org.pgwatchdog.replication.rules.Details;
@@ -15,6 +17,8 @@ import org.pgwatchdog.replication.rules.FailoverLimits;
 import org.pgwatchdog.replication.rules.Report;
 import org.pgwatchdog.replication.rules.Trouble;
 import org.pgwatchdog.replication.rules.Upkeep;
+import org.pgwatchdog.replication.step.Polling;
+import org.pgwatchdog.replication.step.StepFailure;
 
 /// Keeps one database following the primary. It asks [Upkeep] for the next step, and has [StandbyActions] take it.
 final class StandbySupervisor implements AutoCloseable {

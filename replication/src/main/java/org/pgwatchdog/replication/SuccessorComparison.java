@@ -10,14 +10,21 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.pgwatchdog.command.shell.ShellWord;
 import org.pgwatchdog.command.time.TimeLimit;
-import org.pgwatchdog.replication.ServerProfile.Source;
 import org.pgwatchdog.replication.advice.HostWording;
 import org.pgwatchdog.replication.fitness.FindingKind;
 import org.pgwatchdog.replication.hba.HbaFile;
 import org.pgwatchdog.replication.hba.HbaRule;
 import org.pgwatchdog.replication.hba.Login;
 import org.pgwatchdog.replication.hba.OwnHostAlias;
+import org.pgwatchdog.replication.parameters.AccessRuleComparison;
+import org.pgwatchdog.replication.parameters.Confidential;
+import org.pgwatchdog.replication.parameters.HarmfulValues;
+import org.pgwatchdog.replication.parameters.HostRequirements;
+import org.pgwatchdog.replication.parameters.ServerProfile;
+import org.pgwatchdog.replication.parameters.ServerProfile.Source;
 import org.pgwatchdog.replication.rules.HostFinding;
+import org.pgwatchdog.replication.sql.Sql;
+import org.pgwatchdog.replication.sql.StatusQueries;
 
 /// The part of a [PrimaryComparison] that applications would notice if the standby of this host were promoted. Blocks.
 ///

@@ -7,6 +7,8 @@ import org.pgwatchdog.command.time.TimeLimit;
 import org.pgwatchdog.replication.planned.Preparation;
 import org.pgwatchdog.replication.rules.ClusterView;
 import org.pgwatchdog.replication.rules.Report;
+import org.pgwatchdog.replication.step.Polling;
+import org.pgwatchdog.replication.step.StepFailure;
 
 /// An operator's change of the primary, on the leader: checks the conditions once more, then has the cluster do it. Blocks.
 record Switchover(ClusterServers databases, Cluster cluster, SwitchoverProgress progress) {

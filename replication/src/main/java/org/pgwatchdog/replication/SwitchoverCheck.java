@@ -23,6 +23,8 @@ import org.pgwatchdog.replication.rules.Report;
 import org.pgwatchdog.replication.rules.SynchronousSet;
 import org.pgwatchdog.replication.rules.Trouble;
 import org.pgwatchdog.replication.rules.WalHistory;
+import org.pgwatchdog.replication.step.Polling;
+import org.pgwatchdog.replication.step.StepFailure;
 
 /// Checks on the leader whether a switchover would be safe and short, and chooses the successor. Changes nothing. Blocks for a
 /// few seconds.

@@ -5,6 +5,7 @@ import java.util.function.BooleanSupplier;
 import org.pgwatchdog.command.progress.LongStep;
 import org.pgwatchdog.command.time.TimeLimit;
 import org.pgwatchdog.replication.rules.Report;
+import org.pgwatchdog.replication.step.Polling;
 
 /// Tracks on the leader whether a switchover is making progress, so that the core, the command and other hosts wait for it.
 /// Thread-safe.

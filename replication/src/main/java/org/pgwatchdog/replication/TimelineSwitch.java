@@ -9,6 +9,7 @@ import org.pgwatchdog.database.timeline.TimelineFiles;
 import org.pgwatchdog.replication.report.ReplayTime;
 import org.pgwatchdog.replication.rules.Report;
 import org.pgwatchdog.replication.rules.Trouble;
+import org.pgwatchdog.replication.step.StepFailure;
 import org.pgwatchdog.session.SessionException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

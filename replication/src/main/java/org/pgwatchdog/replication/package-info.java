@@ -8,6 +8,9 @@
 /// instead of nodes: `ClusterServers` carries out a request locally, sends it to the node on the backend's host, or falls back to
 /// SQL.
 ///
+/// The classes here coordinate several servers. They build on the subpackages `sql` and `observation` for one server, `member` for the cluster
+/// record, `parameters` for the configuration, and `archive`.
+///
 /// **Replication.** With `manage_replication`, the bridge calls `Replication.failOver` instead of `failover_command`. `Succession`
 /// determines the steps of the failover from the rules in `Timelines`, `Fitness` and `DataLoss`, and `Rehearsal` applies the same
 /// rules for the prediction in `status`. On each node, a `StandbySupervisor` carries out the steps that `Upkeep` chooses for the

@@ -13,6 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.pgwatchdog.database.TimelineHistory;
+import org.pgwatchdog.replication.archive.ArchiveBacklog;
 import org.pgwatchdog.replication.rules.Trouble;
 
 /// A real primary whose archive is unreachable is replaced. The test calls [ArchiveBacklog] itself, without any keeper.

@@ -11,6 +11,7 @@ import org.pgwatchdog.replication.rules.Details;
 import org.pgwatchdog.replication.rules.Report;
 import org.pgwatchdog.replication.rules.Trouble;
 import org.pgwatchdog.replication.rules.Trouble.Code;
+import org.pgwatchdog.replication.sql.Sql;
 
 /// Real servers whose settings have been changed: the forecast names each problem, and the failover works all the same.
 @Execution(ExecutionMode.CONCURRENT)

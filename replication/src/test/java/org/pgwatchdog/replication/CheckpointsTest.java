@@ -14,6 +14,8 @@ import org.junit.jupiter.api.Test;
 import org.pgwatchdog.command.progress.LongStep;
 import org.pgwatchdog.replication.epoch.Terms;
 import org.pgwatchdog.replication.rules.Trouble;
+import org.pgwatchdog.replication.sql.Checkpoints;
+import org.pgwatchdog.replication.sql.SqlConnector;
 import org.pgwatchdog.session.LoginTarget;
 import org.pgwatchdog.session.testing.BusyCheckpointer;
 

@@ -12,6 +12,8 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.pgwatchdog.replication.rules.Details.Flag;
+import org.pgwatchdog.replication.sql.Sql;
+import org.pgwatchdog.replication.sql.StatusQueries;
 import org.pgwatchdog.session.SessionException;
 
 /// What a real primary reports about the settings that weaken its commits.

@@ -10,11 +10,14 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.pgwatchdog.replication.Difference.Severity;
-import org.pgwatchdog.replication.ServerProfile.Origin;
-import org.pgwatchdog.replication.ServerProfile.Setting;
 import org.pgwatchdog.replication.advice.HostWording;
 import org.pgwatchdog.replication.hba.HbaFile;
 import org.pgwatchdog.replication.hba.HbaRule;
+import org.pgwatchdog.replication.parameters.AccessRuleComparison;
+import org.pgwatchdog.replication.parameters.ServerProfile;
+import org.pgwatchdog.replication.parameters.ServerProfile.Origin;
+import org.pgwatchdog.replication.parameters.ServerProfile.Setting;
+import org.pgwatchdog.replication.parameters.SettingComparison;
 import org.pgwatchdog.replication.rules.HostFinding;
 
 /// The rules by which parameters and pg_hba.conf are compared.

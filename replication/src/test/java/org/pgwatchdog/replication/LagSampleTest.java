@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 import org.pgwatchdog.database.WalPosition;
+import org.pgwatchdog.replication.observation.LagSample;
 import org.pgwatchdog.replication.rules.Details;
 import org.pgwatchdog.replication.rules.Report;
 import org.pgwatchdog.replication.rules.Report.State;

@@ -14,6 +14,7 @@ import org.pgwatchdog.replication.rules.FailoverLimits;
 import org.pgwatchdog.replication.rules.Report;
 import org.pgwatchdog.replication.rules.SynchronousMode;
 import org.pgwatchdog.replication.rules.Trouble;
+import org.pgwatchdog.replication.step.Polling;
 
 /// Backend 1 replaces backend 0, and is lost while the other servers are switching to its timeline. It refuses their WAL
 /// receivers, and the tests write the files that an interrupted receiver leaves.

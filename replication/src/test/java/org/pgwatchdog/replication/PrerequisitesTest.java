@@ -7,7 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.pgwatchdog.replication.ServerProfile.Source;
+import org.pgwatchdog.replication.parameters.ServerProfile.Source;
 
 /// Questions that share one run of `psql` get the same answers as separate ones.
 @Tag("slow")

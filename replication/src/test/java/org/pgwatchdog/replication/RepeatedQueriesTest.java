@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.pgwatchdog.replication.sql.RepeatedQueries;
+import org.pgwatchdog.replication.sql.Sql;
 import org.pgwatchdog.session.LoginTarget;
 import org.pgwatchdog.session.SessionException;
 

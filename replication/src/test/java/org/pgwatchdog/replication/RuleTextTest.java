@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.pgwatchdog.replication.parameters.Confidential;
 
 class RuleTextTest {
     private static final String LDAP = "host all all all ldap ldapserver=directory ldapbindpasswd=";

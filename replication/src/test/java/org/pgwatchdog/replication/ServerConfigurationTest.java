@@ -29,6 +29,8 @@ import org.pgwatchdog.replication.fitness.Suitability;
 import org.pgwatchdog.replication.rules.Details;
 import org.pgwatchdog.replication.rules.HostFinding;
 import org.pgwatchdog.replication.rules.Trouble;
+import org.pgwatchdog.replication.sql.ConfigurationCheck;
+import org.pgwatchdog.replication.sql.Sql;
 
 /// Real servers validate changes, are repaired, and apply the changes that they have missed.
 @Tag("slow")

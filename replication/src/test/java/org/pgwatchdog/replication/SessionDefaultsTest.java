@@ -10,6 +10,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
+import org.pgwatchdog.replication.parameters.ServerProfile;
+import org.pgwatchdog.replication.sql.Sql;
 
 /// Real servers whose defaults for sessions would break the queries of pgwatchdog.
 @Execution(ExecutionMode.CONCURRENT)

@@ -17,6 +17,7 @@ import org.pgwatchdog.database.LocalServer;
 import org.pgwatchdog.replication.report.ReplayTime;
 import org.pgwatchdog.replication.rules.Report;
 import org.pgwatchdog.replication.rules.Trouble;
+import org.pgwatchdog.replication.sql.Sql;
 
 /// Real standbys that need a long time to replay their WAL.
 @Execution(ExecutionMode.CONCURRENT)

@@ -17,7 +17,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.pgwatchdog.database.Upstream;
+import org.pgwatchdog.replication.observation.CommitWaitCheck;
 import org.pgwatchdog.replication.rules.Confirmations;
+import org.pgwatchdog.replication.sql.Sql;
+import org.pgwatchdog.replication.sql.SqlSession;
 import org.pgwatchdog.session.LoginTarget;
 
 /// The ways in which a primary can stop waiting for its standbys while `synchronous_standby_names` appears to be right.

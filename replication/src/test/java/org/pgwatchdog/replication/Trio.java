@@ -44,6 +44,7 @@ import org.pgwatchdog.replication.rules.Forecast;
 import org.pgwatchdog.replication.rules.Report;
 import org.pgwatchdog.replication.rules.Trouble;
 import org.pgwatchdog.replication.slots.SlotPolicy;
+import org.pgwatchdog.replication.sql.Sql;
 import org.pgwatchdog.session.LoginTarget;
 import org.pgwatchdog.session.PoolPassword;
 import org.pgwatchdog.session.testing.FreePorts;

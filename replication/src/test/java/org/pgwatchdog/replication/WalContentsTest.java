@@ -12,6 +12,8 @@ import org.junit.jupiter.api.Test;
 import org.pgwatchdog.database.WalPosition;
 import org.pgwatchdog.database.timeline.WalContents;
 import org.pgwatchdog.replication.report.WalEnd;
+import org.pgwatchdog.replication.sql.Sql;
+import org.pgwatchdog.replication.step.Polling;
 import org.pgwatchdog.session.SessionException;
 
 /// Compares what pgwatchdog reads from `pg_wal` with what PostgreSQL has written.

@@ -7,6 +7,9 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.pgwatchdog.database.WalPosition;
+import org.pgwatchdog.replication.sql.ServerTimelines;
+import org.pgwatchdog.replication.sql.Sql;
+import org.pgwatchdog.replication.sql.WalDirectory;
 import org.pgwatchdog.session.SessionException;
 
 @Tag("slow")

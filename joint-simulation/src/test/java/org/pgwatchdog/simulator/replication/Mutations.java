@@ -143,9 +143,9 @@ final class Mutations {
                                     "Epochs.verify",
                                     call -> call.returns(call.argument(FullRecord.class))));
             case STORES_THE_RECORD_ON_ONE_HOST ->
-                    List.of(before("RecordStore.granted", Mutations::pretendMajority));
+                    List.of(before("member.RecordStore.granted", Mutations::pretendMajority));
             case ACTS_BEFORE_A_MAJORITY_HAS_STORED_THE_RECORD ->
-                    List.of(after("RecordStore.granted", Mutations::pretendMajority));
+                    List.of(after("member.RecordStore.granted", Mutations::pretendMajority));
             case COMMITS_ALONE_WITHOUT_THE_RECORD ->
                     List.of(
                             unstored((old, next) ->
@@ -178,14 +178,14 @@ final class Mutations {
 
     /// These mutants behave like release 0.2.0. Some also remove the epochs, whose checks would prevent the loss in a second way.
     private static List<Hook> ofVerification(Mutant mutant) {
-        Hook noEpochs = skipping("RecordStore.reviewFormat");
+        Hook noEpochs = skipping("member.RecordStore.reviewFormat");
         Hook onlySql =
                 before(
-                        "DiskPosition.ofIdleStandby",
+                        "observation.DiskPosition.ofIdleStandby",
                         call -> call.returns(call.argument(Report.class)));
         Hook replayHidesWal =
                 before(
-                        "DiskPosition.ofIdleStandby",
+                        "observation.DiskPosition.ofIdleStandby",
                         call ->
                                 Optional.of(call.argument(Report.class))
                                         .filter(own -> own.has(Details.Flag.REPLAYS_FILES))
@@ -199,12 +199,12 @@ final class Mutations {
                             onlySql,
                             alwaysKnown,
                             returning("Epochs.leaveSegment", Reply.done(-1, "")),
-                            returning("CommitWaitCheck.findsFault", false));
+                            returning("observation.CommitWaitCheck.findsFault", false));
             case PROMOTES_AT_A_RECOVERY_TARGET ->
                     List.of(
                             noEpochs,
                             after(
-                                    "StatusCollector.ask",
+                                    "observation.StatusCollector.ask",
                                     call ->
                                             call.returns(
                                                     without(

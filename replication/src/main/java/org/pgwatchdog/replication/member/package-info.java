@@ -1,4 +1,4 @@
-/// The interface through which pgwatchdog's own modules store format 3 of the cluster record.
+/// Reads and writes the cluster record on a majority of its members, which store its format 3.
 @NullMarked
 package org.pgwatchdog.replication.member;
 

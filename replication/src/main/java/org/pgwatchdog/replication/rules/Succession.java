@@ -906,6 +906,7 @@ public final class Succession {
     /// @deprecated it compares the text of the reason
     @Deprecated(since = "0.3.0")
     public static boolean awaitsDetachment(Step step, int backend) {
-        return step.equals(new Step.Wait(Obstacle.silentSuccessor(backend).text()));
+        String reason = Obstacle.silentSuccessor(backend).text();
+        return step.equals(new Step.Wait(reason));
     }
 }

@@ -1,0 +1,165 @@
+package org.pgwatchdog.database.wal;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.function.Predicate;
+import org.pgwatchdog.database.TimelineHistory;
+import org.pgwatchdog.database.WalPosition;
+import org.pgwatchdog.database.files.Timeouts;
+import org.pgwatchdog.database.programs.ControlData;
+import org.pgwatchdog.database.timeline.WalContents;
+
+/// Implements [WalContents]. It finds the end of the WAL from the last written page backward, so that damage before that page hides
+/// nothing. Such damage is noticed when replay reaches it.
+///
+/// @param name limits the threads that wait for this server's disk
+public record WalInspection(WalFiles files, String name) implements WalContents {
+    private static final Duration STALL_MAX = Duration.ofSeconds(10);
+
+    @Override
+    public Extent afterReplay(WalPosition replayed, long received) throws IOException {
+        return limited(() -> {
+            long timeline = latestTimeline(replayed);
+            long end;
+            try (WalPages pages = new WalPages(files, timeline)) {
+                long from = Math.max(replayed.offset(), beginningOf(timeline));
+                end = end(pages, from, pages.lastPageFrom(from), received);
+            }
+            // A WAL receiver may have been writing, so the next record is read last.
+            boolean damaged;
+            try (WalPages pages = new WalPages(files, timeline)) {
+                damaged =
+                        end > replayed.offset() && !new WalCursor(pages, replayed.offset()).next();
+            }
+            if (files.data().control().checkpoint().offset() > replayed.offset()) {
+                throw new IOException("a restartpoint may have removed the WAL at " + replayed);
+            }
+            return extent(timeline, end, damaged);
+        });
+    }
+
+    @Override
+    public Optional<Extent> near(WalPosition estimate) throws IOException {
+        return limited(() -> {
+            if (files.findSegment().isEmpty()) {
+                return Optional.empty();
+            }
+            long timeline = estimate.timeline();
+            long from =
+                    Math.max(
+                            ControlData.of(files.data()).position().offset(),
+                            beginningOf(timeline));
+            try (WalPages pages = new WalPages(files, timeline)) {
+                long last = pages.lastPageFrom(Math.max(from, estimate.offset() - 1));
+                last = pages.read(last).isPresent() ? last : pages.lastPageFrom(from);
+                return pages.read(last).isPresent()
+                        ? Optional.of(extent(timeline, end(pages, from, last, 0), false))
+                        : Optional.empty();
+            }
+        });
+    }
+
+    @Override
+    public boolean isIntact(long replayed, WalPosition to) throws IOException {
+        return limited(() ->
+                reaches(
+                        replayed > 0 ? replayed : ControlData.of(files.data()).position().offset(),
+                        to,
+                        _ -> true));
+    }
+
+    @Override
+    public boolean mayHaveCommit(long from, WalPosition to) throws IOException {
+        return limited(() -> !reaches(from, to, record -> !record.isCommit()));
+    }
+
+    /// Whether all records between the two positions are valid and satisfy the condition.
+    private boolean reaches(long from, WalPosition to, Predicate<WalCursor> condition)
+            throws IOException {
+        try (WalPages pages = new WalPages(files, to.timeline())) {
+            WalCursor cursor = new WalCursor(pages, from);
+            while (cursor.end() < to.offset()) {
+                if (!cursor.next() || !condition.test(cursor)) {
+                    return false;
+                }
+            }
+            return true;
+        }
+    }
+
+    /// The latest timeline that continues this position, and of which the server has WAL.
+    private long latestTimeline(WalPosition replayed) throws IOException {
+        for (long timeline : files.timelinesWithHistory()) {
+            if (timeline > replayed.timeline()
+                    && TimelineHistory.leads(
+                            TimelineHistory.read(files.data(), timeline),
+                            replayed,
+                            Long.MAX_VALUE)) {
+                long beginning = beginningOf(timeline);
+                try (WalPages pages = new WalPages(files, timeline)) {
+                    if (end(pages, beginning, pages.lastPageFrom(beginning), 0) > beginning) {
+                        return timeline;
+                    }
+                }
+            }
+        }
+        return replayed.timeline();
+    }
+
+    private long beginningOf(long timeline) throws IOException {
+        List<WalPosition> history = TimelineHistory.read(files.data(), timeline);
+        return history.isEmpty() ? 0 : history.getLast().offset();
+    }
+
+    /// Returns the end of the last valid record, or of any later WAL that cannot be the beginning of an incomplete record.
+    ///
+    /// @param from the start or the end of a record, before which nothing is read
+    private static long end(WalPages pages, long from, long lastPage, long received)
+            throws IOException {
+        WalCursor tail = lastRecords(pages, from, lastPage);
+        long explained = tail.incompleteUpTo();
+        long end = lastPage > explained ? lastPage : tail.end();
+        // A damaged record can be followed by valid ones on the same page.
+        WalPages.Page page = pages.read(lastPage).orElse(null);
+        for (long lsn = Math.max(explained, lastPage) + WalCursor.ALIGNMENT;
+                page != null && lsn < lastPage + pages.pageSize();
+                lsn += WalCursor.ALIGNMENT) {
+            if (WalCursor.linksBack(page, lsn, tail.end())) {
+                WalCursor later = new WalCursor(pages, lsn);
+                end = later.next() ? Math.max(end, later.end()) : end;
+            }
+        }
+        return received > explained ? Math.max(end, received) : end;
+    }
+
+    /// Returns a cursor that has read all valid records from the last page on which one begins.
+    private static WalCursor lastRecords(WalPages pages, long from, long lastPage)
+            throws IOException {
+        for (long start = lastPage; start > from; start -= pages.pageSize()) {
+            long first = pages.read(start).map(WalPages.Page::firstRecord).orElse(Long.MAX_VALUE);
+            if (first < start + pages.pageSize()) {
+                WalCursor cursor = new WalCursor(pages, first);
+                if (cursor.readAll()) {
+                    return cursor;
+                }
+            }
+        }
+        WalCursor cursor = new WalCursor(pages, from);
+        boolean _ = cursor.readAll();
+        return cursor;
+    }
+
+    private Extent extent(long timeline, long end, boolean damaged) throws IOException {
+        return new Extent(
+                new WalPosition(timeline, end),
+                TimelineHistory.read(files.data(), timeline),
+                damaged);
+    }
+
+    private <T> T limited(Callable<T> work) throws IOException {
+        return Timeouts.files(name, STALL_MAX, files.filesRead()::get, work);
+    }
+}
