@@ -98,6 +98,23 @@ record RecordedPrimary(ClusterServers databases, Cluster cluster) implements Rec
         return contradicts(databases.records().known().base(), view);
     }
 
+    /// A failover waits until a lost primary is detached. If the backend status takes that server for a standby, no node votes on it soon.
+    void detachIfLost(ClusterView view) {
+        int primary = databases.records().known().base().primary();
+        if (contradicts(view)
+                && !view.paused()
+                && view.isAttached(primary)
+                && !cluster.isHostAlive(primary)
+                && databases
+                        .recent(primary, RECORD_MAX)
+                        .filter(one -> one.is(Report.State.UNKNOWN))
+                        .isPresent()) {
+            cluster.setAttached(primary, false)
+                    .ifPresent(why ->
+                            cluster.tell(true, "could not detach backend " + primary + ": " + why));
+        }
+    }
+
     boolean contradicts(ClusterRecord record, ClusterView view) {
         return record.isInUse()
                 && view.primary() >= 0

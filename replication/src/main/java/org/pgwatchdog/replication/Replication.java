@@ -584,6 +584,9 @@ public final class Replication implements AutoCloseable {
     }
 
     private void fillVacancy(ClusterView view) {
+        if (filling != null) {
+            authority.detachIfLost(view);
+        }
         String before = vacancy;
         Failover failover =
                 filling == null ? failover(lost, formerPrimary(view), false, true) : filling;

@@ -62,6 +62,22 @@ final class RecoveryScenariosTest extends ScenarioFixture {
         assertThat(play(Mutant.NONE, STRICT_PAIR, scenario)).isEmpty();
     }
 
+    /// The survivor has missed the failover, so its backend status still names its own server as the primary.
+    @Test
+    void aLostPrimaryThatTheStatusTakesForAStandbyIsReplaced() {
+        Runnable scenario =
+                () -> {
+                    a.host.killDaemon();
+                    run.passUntil(() -> world.cluster.primary() == b.id);
+                    world.faults.powerOff(b);
+                    run.pass(10_000);
+                    a.host.startDaemon();
+                    run.passUntil(() -> a.standby && a.answers());
+                    run.awaitService(Availability.NEEDLESS_WAIT, 15_000);
+                };
+        assertThat(play(Mutant.NONE, 2, scenario)).isEmpty();
+    }
+
     private void loseAllButA() {
         world.faults.powerOff(a);
         world.faults.powerOff(b);
