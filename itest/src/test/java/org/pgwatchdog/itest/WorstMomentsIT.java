@@ -29,6 +29,9 @@ class WorstMomentsIT {
     private static final String DATA = "var/lib/postgresql/15/main/";
     private static final Duration POLL = Duration.ofMillis(5);
 
+    /// The WAL that cannot be archived and the copies of diverged WAL would fill a disk after about 40 rounds.
+    private static final int ROUNDS_PER_CLUSTER = 25;
+
     /// Long enough for the other two hosts to begin another failover.
     private static final Duration OUTAGE = Duration.ofSeconds(8);
 
@@ -59,6 +62,14 @@ class WorstMomentsIT {
 
     @Test
     void noAcknowledgedRowIsLost() throws IOException {
+        for (int left = Integer.getInteger("itest.rounds", 10);
+                left > 0;
+                left -= ROUNDS_PER_CLUSTER) {
+            playOnNewCluster(Math.min(left, ROUNDS_PER_CLUSTER));
+        }
+    }
+
+    private void playOnNewCluster(int rounds) throws IOException {
         try (InstalledCluster created = InstalledCluster.withDisks(3)) {
             cluster = created;
             cluster.createAsInTheReadme();
@@ -73,7 +84,7 @@ class WorstMomentsIT {
             try (var writer = new SteadyWriter(cluster.network())) {
                 awaitWrite(writer);
                 awaitRedundancy();
-                for (int round = 0; round < Integer.getInteger("itest.rounds", 10); round++) {
+                for (int round = 0; round < rounds; round++) {
                     play(Event.values()[round % Event.values().length], writer);
                 }
             }
