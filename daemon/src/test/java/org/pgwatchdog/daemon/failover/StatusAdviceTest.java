@@ -58,7 +58,7 @@ class StatusAdviceTest {
         var blocked = new Forecast(0, -1, 0, false, MaintenanceMode.OBSTACLE, List.of());
 
         assertThat(advice(State.PRIMARY, LED).adapt(blocked).obstacle())
-                .startsWith(StatusAdvice.MAINTENANCE)
+                .startsWith("maintenance mode is on")
                 .endsWith("maintenance off");
         assertThat(advice(State.STOPPED, VACANT).adapt(blocked).obstacle())
                 .endsWith("maintenance off --force");
