@@ -15,6 +15,7 @@ import org.pgwatchdog.command.progress.LongStep;
 import org.pgwatchdog.command.progress.ProgressRate;
 import org.pgwatchdog.command.progress.StepProgress;
 import org.pgwatchdog.database.WalPosition;
+import org.pgwatchdog.replication.advice.Obstacle;
 import org.pgwatchdog.replication.epoch.Epoch;
 import org.pgwatchdog.replication.fitness.FindingKind;
 import org.pgwatchdog.replication.report.Measurements;
@@ -25,7 +26,11 @@ final class RulesPurityTest {
             new ClassFileImporter()
                     .withImportOption(new ImportOption.DoNotIncludeTests())
                     .importPackagesOf(
-                            Succession.class, Measurements.class, FindingKind.class, Epoch.class);
+                            Succession.class,
+                            Measurements.class,
+                            FindingKind.class,
+                            Epoch.class,
+                            Obstacle.class);
 
     @Test
     void theyKnowOnlyValuesAndCollections() {
@@ -37,6 +42,7 @@ final class RulesPurityTest {
                                         Measurements.class.getPackageName(),
                                         FindingKind.class.getPackageName(),
                                         Epoch.class.getPackageName(),
+                                        Obstacle.class.getPackageName(),
                                         "java.lang",
                                         "java.util",
                                         "java.util.function",
