@@ -108,9 +108,10 @@ class AwsRouteTableIT extends AwsScenario {
         takenOver("stopped in order, AWS in trouble", Set.of());
         ClusterNode successor = cluster.leader();
         assertThat(vpc.leadsTo(AwsIds.SPARE_TABLE)).contains(before);
-        Await.untilTrue("raised", NOTICE, () -> successor.log().contains("escalation done"));
+        Await.untilTrue(
+                "raised", NOTICE, () -> successor.log().contains("2 of 3 route tables point to"));
         assertThat(successor.log())
-                .contains("2 of 3 route tables point to")
+                .containsPattern("escalation done.*2 of 3 route tables point to")
                 .containsPattern("aws_route_table: \\[5].*" + AwsIds.SPARE_TABLE);
         vpc.heal();
         startFormerLeader();
