@@ -75,7 +75,7 @@ final class FitnessRun {
     void requireFitHolders(long quiet) {
         long start = world.now();
         SimHost leader = run.leader();
-        Branch timeline = world.checker.current();
+        Branch timeline = primary().branch;
         boolean leaderMayMove = !leader.defects.servesAsLeader();
         boolean primaryMayMove = !primary().host.defects.servesAsPrimary();
         for (long unsettledAt = start; world.now() - unsettledAt < quiet; run.pass(STEP)) {
