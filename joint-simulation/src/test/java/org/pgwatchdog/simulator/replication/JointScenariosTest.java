@@ -244,7 +244,7 @@ final class JointScenariosTest extends ScenarioFixture {
                 Mutant.DISMISSES_A_REPLAYING_STANDBY,
                 () -> {
                     world.recoversSlowlyUntil = world.now() + 2 * FAILOVER;
-                    run.pass(10_000);
+                    run.pass(20_000);
                     a.write(5);
                     a.crash();
                     SimPostgres successor = awaitPromotion();

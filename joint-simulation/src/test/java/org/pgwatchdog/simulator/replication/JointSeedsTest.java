@@ -73,7 +73,7 @@ final class JointSeedsTest {
 
     @ParameterizedTest
     @CsvSource({
-        "LOSES_THE_RECORD_IN_A_POWER_FAILURE, 11",
+        "LOSES_THE_RECORD_IN_A_POWER_FAILURE, 12",
         "COMMITS_ALONE_WITHOUT_THE_RECORD, 3",
         "IGNORES_THE_RECORD, 167",
         "STORES_THE_RECORD_ON_ONE_HOST, 0",

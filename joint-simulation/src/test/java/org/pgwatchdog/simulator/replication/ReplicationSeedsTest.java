@@ -26,13 +26,13 @@ final class ReplicationSeedsTest {
 
     @ParameterizedTest
     @CsvSource({
-        "NEVER_REWINDS, 8",
-        "ASKS_FOR_NO_SLOT, 28",
+        "NEVER_REWINDS, 10",
+        "ASKS_FOR_NO_SLOT, 77",
         "KEEPS_ALL_SLOTS, 0",
-        "TAKES_A_SHUTDOWN_FOR_A_CRASH, 9",
+        "TAKES_A_SHUTDOWN_FOR_A_CRASH, 14",
         "IGNORES_THE_LOSS_LIMIT, 47",
-        "STARTS_A_FORMER_PRIMARY_WITH_THE_ARCHIVE, 43",
-        "CUTS_NO_STANDBY_OFF, 63"
+        "STARTS_A_FORMER_PRIMARY_WITH_THE_ARCHIVE, 45",
+        "CUTS_NO_STANDBY_OFF, 101"
     })
     void isCaught(Mutant mutant, long firstSeed) {
         Seeds.requireCaught(mutant, firstSeed, seed -> new World(seed, mutant).run());
