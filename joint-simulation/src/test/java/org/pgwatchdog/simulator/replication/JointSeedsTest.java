@@ -62,10 +62,10 @@ final class JointSeedsTest {
 
     @ParameterizedTest
     @CsvSource({
-        "LETS_A_DIVERGED_STANDBY_CONNECT, 102",
+        "LETS_A_DIVERGED_STANDBY_CONNECT, 108",
         "PROMOTES_AT_A_RECOVERY_TARGET, 207",
-        "PROMOTES_AT_A_DAMAGED_RECORD, 64",
-        "READS_ONLY_THE_RUNNING_SETTING, 190"
+        "PROMOTES_AT_A_DAMAGED_RECORD, 73",
+        "READS_ONLY_THE_RUNNING_SETTING, 216"
     })
     void aLossOfRelease020IsCaught(Mutant mutant, long firstSeed) {
         Seeds.requireCaught(mutant, firstSeed, seed -> play(World.withWalFaults(seed, mutant)));
@@ -75,10 +75,10 @@ final class JointSeedsTest {
     @CsvSource({
         "LOSES_THE_RECORD_IN_A_POWER_FAILURE, 12",
         "COMMITS_ALONE_WITHOUT_THE_RECORD, 3",
-        "IGNORES_THE_RECORD, 167",
+        "IGNORES_THE_RECORD, 431",
         "STORES_THE_RECORD_ON_ONE_HOST, 0",
-        "ADDS_A_STANDBY_WITHOUT_THE_RECORD, 54",
-        "DOES_NOT_WAIT_FOR_THE_CHECKPOINTER, 23"
+        "ADDS_A_STANDBY_WITHOUT_THE_RECORD, 76",
+        "DOES_NOT_WAIT_FOR_THE_CHECKPOINTER, 35"
     })
     void isCaught(Mutant mutant, long firstSeed) {
         Seeds.requireCaught(mutant, firstSeed, seed -> new JointRun(seed, mutant).run());
