@@ -106,7 +106,9 @@ public final class PrimaryFence implements AutoCloseable, Fence {
     /// After a reboot there is no permit. For example, B may have been promoted while the host of the primary A was
     /// down, so A must not accept writes until the leader permits it.
     private static long firstEnd(PermitFile.Last last, ServerList list, long now) {
-        boolean fenced = last.exists() && !list.isEmpty() && last.end() != Permit.ALWAYS;
+        boolean listed =
+                StandbyStart.isManaged(list.directory()) ? !list.isEmpty() : list.hasPrimary();
+        boolean fenced = last.exists() && listed && last.end() != Permit.ALWAYS;
         return fenced ? last.end() : now + GRACE.toNanos();
     }
 
@@ -260,7 +262,9 @@ public final class PrimaryFence implements AutoCloseable, Fence {
             Optional<FencedServer> server = server(backend);
             return server.isPresent()
                     && list.find(server.get().data())
-                            .filter(last -> last != ServerList.Last.PRIMARY)
+                            .filter(last ->
+                                    last == ServerList.Last.FORMER
+                                            || last == ServerList.Last.REPLACED)
                             .isPresent();
         } catch (IOException e) {
             LOG.debug("backend {} has no data directory now", backend, e);

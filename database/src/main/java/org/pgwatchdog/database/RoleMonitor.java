@@ -232,7 +232,7 @@ final class RoleMonitor {
                 }
                 followCheckedAt.put(server.backend(), System.nanoTime());
             }
-            list.remove(server.data());
+            list.add(server.data(), ServerList.Last.STANDBY);
         } else if (!server.isAllowed()) {
             list.lapse(server.data());
         }

@@ -224,6 +224,13 @@ defer_primary_after_boot() {
     exit 1
 }
 
+# Whether a server without standby.signal was a standby when pgwatchdog last saw it. State 2 in pg_control shows that it was
+# shut down as a standby, so an operator has removed the file in order to start it as a primary.
+was_promoted_unobserved() {
+    [ -e "$state/manage-replication" ] && is_listed "standby $data" &&
+        [ "$(integer_at "$data/global/pg_control" 16 4)" != 2 ]
+}
+
 # Has the server start as a standby unless it may be the primary.
 choose_role() {
     if cat "$state"/backend-*.rewinding 2>/dev/null | grep -qxF "$data"; then
@@ -261,7 +268,7 @@ choose_role() {
             start_unless_set_back
             return
         fi
-    elif ! is_listed "former $data"; then
+    elif ! is_listed "former $data" && ! was_promoted_unobserved; then
         if is_disabled; then
             exit 0
         fi

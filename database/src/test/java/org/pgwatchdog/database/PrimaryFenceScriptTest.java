@@ -210,6 +210,36 @@ class PrimaryFenceScriptTest {
         }
     }
 
+    @Test
+    void aStandbyThatWasPromotedUnobservedIsHeldBackInAManagedCluster() throws Exception {
+        try (SocketServers servers = new SocketServers()) {
+            servers.sh("pg_ctl -D d0 -w stop; touch d0/standby.signal");
+            servers.start(0);
+            servers.sh("pg_ctl -D d0 -w stop; cp -a d0 d1; rm d1/standby.signal");
+            servers.start(0);
+            servers.sh("pg_ctl -D d0 -w promote; pg_ctl -D d0 -w -m immediate stop");
+            list.add(servers.data(0), ServerList.Last.STANDBY);
+            list.add(servers.data(1), ServerList.Last.STANDBY);
+            permit(clock.sinceBoot() + 60 * SECOND);
+
+            data = servers.data(0).path();
+            beforeStart();
+            assertThat(servers.data(0).isMarkedStandby())
+                    .as("without manage_replication")
+                    .isFalse();
+
+            StandbyStart.setManaged(state, true);
+            beforeStart();
+            assertThat(servers.data(0).isHeldBack()).isTrue();
+
+            data = servers.data(1).path();
+            beforeStart();
+            assertThat(servers.data(1).isMarkedStandby())
+                    .as("after an operator has removed standby.signal")
+                    .isFalse();
+        }
+    }
+
     private boolean isHeldBackAtStart(DataDirectory primary) throws Exception {
         data = primary.path();
         list.add(primary, ServerList.Last.PRIMARY);

@@ -24,7 +24,9 @@ public final class ServerList {
         /// A primary whose permit has ended since.
         FORMER,
         /// A primary in whose place the cluster wants another one.
-        REPLACED
+        REPLACED,
+        /// A standby. It can be promoted while no pgwatchdog observes it, and be replaced before its next start.
+        STANDBY
     }
 
     private final Path directory;
@@ -56,6 +58,7 @@ public final class ServerList {
             case PRIMARY -> "primary ";
             case FORMER -> "former ";
             case REPLACED -> "replaced ";
+            case STANDBY -> "standby ";
         };
     }
 
@@ -66,6 +69,11 @@ public final class ServerList {
 
     public synchronized boolean isEmpty() {
         return servers.isEmpty();
+    }
+
+    /// Whether a server was a primary when it was last seen.
+    public synchronized boolean hasPrimary() {
+        return servers.values().stream().anyMatch(last -> last != Last.STANDBY);
     }
 
     /// Notes what a server was last. When this returns, that is on the disk.
@@ -94,13 +102,6 @@ public final class ServerList {
     public synchronized void lapse(DataDirectory data) throws IOException {
         if (find(data).equals(Optional.of(Last.PRIMARY))) {
             add(data, Last.FORMER);
-        }
-    }
-
-    /// Notes that a server runs as a standby.
-    public synchronized void remove(DataDirectory data) throws IOException {
-        if (servers.remove(data.realPath()) != null) {
-            write();
         }
     }
 

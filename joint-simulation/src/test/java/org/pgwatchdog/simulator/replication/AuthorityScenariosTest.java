@@ -66,7 +66,25 @@ final class AuthorityScenariosTest extends ScenarioFixture {
         assertThat(play(Mutant.NONE, 3, scenario)).isEmpty();
     }
 
-    /// The successor's daemon is gone before the promotion ends, so nothing keeps that server from starting as a primary later.
+    @Test
+    void aServerWhosePromotionNoDaemonSawDoesNotBootAsAPrimary() {
+        Runnable scenario =
+                () -> {
+                    a.crash();
+                    SimPostgres successor = awaitPromotion();
+                    successor.host.killDaemon();
+                    run.passUntil(successor::isPrimary);
+                    successor.synchronous.inFile = "";
+                    world.faults.powerOff(successor);
+                    world.faults.powerOn(successor);
+                    run.cluster.fences.get(successor.id).start();
+                    assertThat(successor.standby).isTrue();
+                    run.awaitService(Checker.NOT_WELL, 2 * FAILOVER);
+                };
+        assertThat(play(Mutant.NONE, 3, scenario)).isEmpty();
+    }
+
+    /// The successor's daemon is gone before the promotion ends, and its server is later started outside systemd.
     @Test
     void aSupersededSuccessorDoesNotKeepThePermit() {
         Runnable scenario =

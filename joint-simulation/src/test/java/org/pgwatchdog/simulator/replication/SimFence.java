@@ -25,6 +25,7 @@ final class SimFence {
 
     enum Last {
         UNLISTED,
+        STANDBY,
         /// A primary whose permit has not ended.
         PRIMARY,
         /// A primary whose permit has ended.
@@ -110,7 +111,7 @@ final class SimFence {
         if (permitted && isSetBack()) {
             database.synchronous.inFile = "pgwatchdog_none";
             database.holdBack();
-        } else if (!permitted && (last == Last.PRIMARY || last == Last.FORMER)) {
+        } else if (!permitted && last != Last.UNLISTED && last != Last.REPLACED) {
             database.holdBack();
         }
         database.start(last == Last.REPLACED);

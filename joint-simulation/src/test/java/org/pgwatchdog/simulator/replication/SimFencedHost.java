@@ -110,7 +110,7 @@ final class SimFencedHost implements FencedHost, Fence {
                 heldBack = database.branch.number;
                 heldOn = heldOn == NONE ? database.newestKnown : heldOn;
             }
-            fence.last = Last.UNLISTED;
+            fence.last = Last.STANDBY;
         } else if (!fence.isAllowed()) {
             fence.lapse();
         }
