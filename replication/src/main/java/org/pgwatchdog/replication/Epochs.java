@@ -1,5 +1,6 @@
 package org.pgwatchdog.replication;
 
+import org.pgwatchdog.replication.advice.Obstacle;
 import org.pgwatchdog.replication.epoch.Epoch;
 import org.pgwatchdog.replication.epoch.FullRecord;
 import org.pgwatchdog.replication.epoch.Promotions;
@@ -50,11 +51,12 @@ record Epochs(ClusterServers databases) {
         int backend = primary.backend();
         if (epoch.verifiedBy(primary).awaitsVerificationOf(backend)) {
             throw StepFailure.of(
-                    "backend "
-                            + backend
-                            + " was chosen as the primary, but lacks the WAL up to "
-                            + epoch.required()
-                            + "; to accept the loss, run: pgwatchdog database promote --force");
+                    Obstacle.possibleLoss(
+                                    "backend "
+                                            + backend
+                                            + " was chosen as the primary, but lacks the WAL up to "
+                                            + epoch.required())
+                            .text());
         }
         if (!epoch.exclusive() && !primary.server().synchronousNames().isBlank()) {
             Reply reply = leaveSegment(backend);

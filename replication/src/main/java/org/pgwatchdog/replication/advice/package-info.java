@@ -1,4 +1,4 @@
-/// Why a failover waits, and which command ends a problem. Decisions use these types, and never the messages that are made from them.
+/// Why a failover waits, and which command ends a problem. Messages are made from these types, so that decisions need not read them.
 @NullMarked
 package org.pgwatchdog.replication.advice;
 

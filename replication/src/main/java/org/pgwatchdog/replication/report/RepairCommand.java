@@ -10,6 +10,8 @@ public enum RepairCommand {
     /// `pgwatchdog database copy`.
     COPY;
 
+    private static final String PRECONDITION = "this command needs a quorum and a running primary";
+
     public static RepairCommand advisedFor(Trouble.Code code) {
         return switch (code) {
             case STOPPED, NEEDS_REWIND -> FOLLOW;
@@ -39,9 +41,13 @@ public enum RepairCommand {
     public Trouble afterFailure(Trouble trouble) {
         String advice =
                 switch (trouble.code()) {
-                    case NEEDS_REWIND, COPY_FAILED, DISK_BROKEN -> "";
-                    case START_FAILED, NOT_STREAMING, WAL_DAMAGED -> "see its server log";
-                    default -> "this command needs a quorum and a running primary";
+                    case NEEDS_REWIND, COPY_FAILED -> "";
+                    case DISK_BROKEN -> "check the disk and the directory";
+                    case WAL_DAMAGED -> "check its disk";
+                    case START_FAILED, NOT_STREAMING -> "see its server log";
+                    // The remedy can begin with a way to make the rewind possible.
+                    case REWIND_REFUSED -> trouble.remedy() + "; " + PRECONDITION;
+                    default -> PRECONDITION;
                 };
         return advisedFor(trouble.code()) != this || advice.isEmpty()
                 ? trouble
