@@ -35,6 +35,7 @@ import org.pgwatchdog.session.testing.FreePorts;
 
 /// A whole node whose virtual IP is led by a stand-in for AWS.
 @Tag("slow")
+@Tag("ci")
 class DriftDaemonTest {
     private static final Duration LIMIT = Duration.ofSeconds(60);
     private static final String VPC = "vpc-0000000000000000a";

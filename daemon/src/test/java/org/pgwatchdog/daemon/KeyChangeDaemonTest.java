@@ -26,6 +26,7 @@ import org.pgwatchdog.session.testing.FreePorts;
 
 /// `wd_authkey` of a running cluster is changed, by `change-key` or by reloads. No node loses another.
 @Tag("slow")
+@Tag("ci")
 class KeyChangeDaemonTest {
     private static final Duration LIMIT = Duration.ofSeconds(60);
 

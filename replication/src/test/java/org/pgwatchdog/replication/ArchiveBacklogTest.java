@@ -19,6 +19,7 @@ import org.pgwatchdog.replication.rules.Trouble;
 /// A real primary whose archive is unreachable is replaced. The test calls [ArchiveBacklog] itself, without any keeper.
 @Execution(ExecutionMode.CONCURRENT)
 @Tag("slow")
+@Tag("ci")
 class ArchiveBacklogTest {
     private static final String COPY = "test ! -f ../archive/%f && cp %p ../archive/%f";
     private static final String ARCHIVING = "archive_mode = on\narchive_command = '" + COPY + "'";

@@ -16,6 +16,7 @@ import org.pgwatchdog.replication.sql.Sql;
 /// Real servers whose settings have been changed: the forecast names each problem, and the failover works all the same.
 @Execution(ExecutionMode.CONCURRENT)
 @Tag("slow")
+@Tag("ci")
 class ChangedSettingsTest {
     @Test
     void maxConnectionsIsRaisedOnThePrimaryOnlyAndThenLowered() throws Exception {

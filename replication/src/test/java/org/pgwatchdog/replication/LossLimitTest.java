@@ -17,6 +17,7 @@ import org.pgwatchdog.replication.rules.Trouble;
 /// A failover of real servers loses neither committed rows to a stray timeline nor more WAL than the limit.
 @Execution(ExecutionMode.CONCURRENT)
 @Tag("slow")
+@Tag("ci")
 class LossLimitTest {
     @Test
     void standbyThatWasPromotedByMistakeNeverWins() throws Exception {

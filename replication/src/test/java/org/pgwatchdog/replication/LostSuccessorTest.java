@@ -20,6 +20,7 @@ import org.pgwatchdog.replication.step.Polling;
 /// receivers, and the tests write the files that an interrupted receiver leaves.
 @Execution(ExecutionMode.CONCURRENT)
 @Tag("slow")
+@Tag("ci")
 final class LostSuccessorTest {
     private static final String ARCHIVE =
             """

@@ -16,6 +16,7 @@ import org.pgwatchdog.replication.rules.Trouble;
 
 /// Rebuilds of real servers that destroy the old files, stall, or outlive their node.
 @Tag("slow")
+@Tag("ci")
 class RebuildTest {
     private static final String PGBACKREST = "pgbackrest --config=%s/pgbackrest.conf --stanza=main";
     private static final String SENDER =

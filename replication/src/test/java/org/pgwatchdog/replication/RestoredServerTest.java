@@ -21,6 +21,7 @@ import org.pgwatchdog.session.testing.FreePorts;
 /// Real servers that go back in time or are copied, with `replication_synchronous`.
 @Execution(ExecutionMode.CONCURRENT)
 @Tag("slow")
+@Tag("ci")
 class RestoredServerTest {
     private static Trio formed(int confirmations) throws Exception {
         Trio trio = new Trio();

@@ -18,6 +18,7 @@ import org.pgwatchdog.replication.rules.Trouble;
 /// Real servers that get new settings, and that have a logical replication slot for some time.
 @Execution(ExecutionMode.CONCURRENT)
 @Tag("slow")
+@Tag("ci")
 class RollingRestartTest {
     private final List<String> progress = new ArrayList<>();
 

@@ -22,6 +22,7 @@ import org.pgwatchdog.session.testing.FreePorts;
 
 /// Real servers without `wal_keep_size`, so that only slots retain WAL, and the manual's commands for a fourth server.
 @Tag("slow")
+@Tag("ci")
 final class SlotRetentionTest {
     private final int outsidePort = FreePorts.next();
     private Trio trio;

@@ -22,6 +22,7 @@ import org.pgwatchdog.replication.sql.Sql;
 /// Real standbys that need a long time to replay their WAL.
 @Execution(ExecutionMode.CONCURRENT)
 @Tag("slow")
+@Tag("ci")
 class SlowReplayTest {
     /// A standby that does not stream tries the archive before each segment in `pg_wal`. It therefore replays one segment of 1 MB a
     /// second while its data directory contains the file `slow`.

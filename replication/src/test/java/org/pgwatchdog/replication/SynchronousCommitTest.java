@@ -26,6 +26,7 @@ import org.pgwatchdog.session.LoginTarget;
 /// The ways in which a primary can stop waiting for its standbys while `synchronous_standby_names` appears to be right.
 @Execution(ExecutionMode.CONCURRENT)
 @Tag("slow")
+@Tag("ci")
 final class SynchronousCommitTest {
     @Test
     void theSettingReturnsToTheFilesBeforeAReload() throws Exception {

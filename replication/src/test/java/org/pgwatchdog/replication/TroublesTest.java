@@ -16,6 +16,7 @@ import org.pgwatchdog.replication.rules.Trouble;
 /// Real standbys that cannot follow: each is left as it is, named with its remedy, and the remedy works.
 @Execution(ExecutionMode.CONCURRENT)
 @Tag("slow")
+@Tag("ci")
 class TroublesTest {
     private static final String LITTLE_LOG = "min_wal_size = 2MB\nmax_wal_size = 2MB";
 

@@ -24,6 +24,7 @@ import org.pgwatchdog.replication.rules.Trouble;
 /// Faults between the choice of a successor and the verification of its timeline.
 @Execution(ExecutionMode.CONCURRENT)
 @Tag("slow")
+@Tag("ci")
 final class TwoPhasePromotionTest {
     private static final String ARCHIVE =
             "archive_mode = on\narchive_command = 'cp %p copy && mv copy ../archive/%f'\nrestore_command = 'cp ../archive/%f %p 2>/dev/null'";

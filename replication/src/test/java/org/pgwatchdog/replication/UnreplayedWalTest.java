@@ -21,6 +21,7 @@ import org.pgwatchdog.replication.rules.Trouble;
 /// Failovers while a standby has WAL that it has not replayed, or cannot replay.
 @Execution(ExecutionMode.CONCURRENT)
 @Tag("slow")
+@Tag("ci")
 final class UnreplayedWalTest {
     /// Backend 2 restarts on timeline 1, and has the only copy of a commit on timeline 2.
     @Test

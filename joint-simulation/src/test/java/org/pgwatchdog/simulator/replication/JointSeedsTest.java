@@ -13,6 +13,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /// The real core, bridge engine and replication rules together lose no acknowledged commit and recover without an operator.
 @Tag("slow")
+@Tag("ci")
 final class JointSeedsTest {
     private static final int SEEDS = 30;
 

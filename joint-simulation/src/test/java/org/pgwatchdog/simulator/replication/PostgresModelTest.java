@@ -23,6 +23,7 @@ import org.pgwatchdog.replication.RealServers;
 
 /// The model of PostgreSQL and a real server get the same operations, and must show the same state after each of them.
 @Tag("slow")
+@Tag("ci")
 @Tag("real-time")
 final class PostgresModelTest {
     private static final int LENGTH = 20;

@@ -23,6 +23,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /// What `setup` chooses for a new cluster, and only for a new one.
 @Tag("slow")
+@Tag("ci")
 class SetupDefaultsTest {
     private static final String MODE = "backend_clustering_mode = 'streaming_replication'\n";
     private static final String PACKAGED_RULES =

@@ -35,6 +35,7 @@ import org.pgwatchdog.vip.aws.AnswerDevice;
 
 /// The doctor with the real SDK against the stand-in for AWS.
 @Tag("slow")
+@Tag("ci")
 class DoctorTest {
     private static final FaultMatch LOOKUP_OF_THE_OTHER =
             FaultMatch.action("imds:GetMetadata").on("02:00:00:00:00:0a/interface-id");
