@@ -46,8 +46,7 @@ final class Availability {
         }
         Optional<Exemption> exemption = exemption();
         exemption.ifPresent(exemptions::add);
-        if (exemption.isEmpty()
-                && world.databases.stream().noneMatch(SimPostgres::replaysBacklog)) {
+        if (exemption.isEmpty() && world.databases.stream().noneMatch(this::isReplaying)) {
             waited += millis;
         }
         if (waited > LIMIT) {
@@ -55,6 +54,12 @@ final class Availability {
                     NEEDLESS_WAIT,
                     world.cluster.leader().map(SimDaemon::vacancy).orElse("there is no leader"));
         }
+    }
+
+    /// With `strict`, the first commit also waits for the older WAL that a standby replays as it arrives.
+    private boolean isReplaying(SimPostgres server) {
+        return server.replaysBacklog()
+                || (world.plan.synchronous() == SynchronousMode.STRICT && server.streamsBacklog());
     }
 
     boolean clientsWrite() {

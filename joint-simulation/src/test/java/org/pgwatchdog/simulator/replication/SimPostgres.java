@@ -254,6 +254,12 @@ final class SimPostgres {
         return runs() && standby && !isPaused() && validEnd() - replayed > CLIENTS;
     }
 
+    boolean streamsBacklog() {
+        return source >= 0
+                && streamsFrom(source)
+                && world.databases.get(source).end - end > CLIENTS;
+    }
+
     boolean streams() {
         return streaming;
     }
