@@ -27,7 +27,6 @@ import org.pgwatchdog.daemon.peer.PeerRequests;
 import org.pgwatchdog.daemon.status.NoticeLog;
 import org.pgwatchdog.daemon.wiring.RunOptions;
 import org.pgwatchdog.replication.EvidenceSource;
-import org.pgwatchdog.replication.fitness.ClusterFitness;
 import org.pgwatchdog.replication.fitness.FailoverObstacles;
 import org.pgwatchdog.replication.rules.ClusterView;
 import org.pgwatchdog.replication.rules.Evidence;
@@ -121,11 +120,6 @@ public final class FailoverReadiness implements EvidenceSource, AutoCloseable {
     /// The current findings of this node, even while the cluster has no primary. Returns at once.
     public List<HostFinding> localFindings() {
         return host.findings();
-    }
-
-    /// The fitness of all hosts according to [#last]. Returns at once.
-    public ClusterFitness fitness() {
-        return new ClusterFitness(last());
     }
 
     private void poll() {
