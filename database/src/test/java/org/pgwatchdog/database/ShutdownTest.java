@@ -20,6 +20,7 @@ import org.pgwatchdog.session.testing.BusyCheckpointer;
 
 /// Real servers whose fast shutdown would never finish.
 @Tag("slow")
+@Tag("ci")
 class ShutdownTest {
     private static final Duration LIMIT = Duration.ofMinutes(1);
 

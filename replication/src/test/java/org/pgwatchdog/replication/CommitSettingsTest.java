@@ -19,6 +19,7 @@ import org.pgwatchdog.session.SessionException;
 /// What a real primary reports about the settings that weaken its commits.
 @Execution(ExecutionMode.SAME_THREAD)
 @Tag("slow")
+@Tag("ci")
 class CommitSettingsTest {
     private static Trio trio;
     private static StatusQueries queries;

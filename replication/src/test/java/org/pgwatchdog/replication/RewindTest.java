@@ -26,6 +26,7 @@ import org.pgwatchdog.replication.rules.Trouble;
 /// Rewinds of real servers, in the states and with the files that they have in production.
 @Execution(ExecutionMode.CONCURRENT)
 @Tag("slow")
+@Tag("ci")
 class RewindTest {
     private static final String ARCHIVE =
             """

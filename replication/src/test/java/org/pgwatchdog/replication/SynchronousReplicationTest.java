@@ -16,6 +16,7 @@ import org.pgwatchdog.replication.rules.Trouble;
 /// Real servers with `replication_synchronous`.
 @Execution(ExecutionMode.CONCURRENT)
 @Tag("slow")
+@Tag("ci")
 class SynchronousReplicationTest {
     private static final String SETTING = "SHOW synchronous_standby_names";
 

@@ -18,6 +18,7 @@ import org.pgwatchdog.session.SessionException;
 
 /// Compares what pgwatchdog reads from `pg_wal` with what PostgreSQL has written.
 @Tag("slow")
+@Tag("ci")
 final class WalContentsTest {
     private static final int PAGE = 8192;
     private static final int SEGMENT = 1 << 20;

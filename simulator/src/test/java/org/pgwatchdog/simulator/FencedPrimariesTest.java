@@ -17,6 +17,7 @@ import org.pgwatchdog.core.rules.SafetyRules;
 /// Whatever happens to databases, hosts, leaders and the network: two databases never accept writes at the same time, and
 /// afterwards the right one does.
 @Tag("slow")
+@Tag("ci")
 final class FencedPrimariesTest {
     /// Faults that need three things at once show in one seed of some hundreds, so `./test night` runs thousands.
     private static final int SEEDS = Integer.getInteger("primaries.seeds", 25);

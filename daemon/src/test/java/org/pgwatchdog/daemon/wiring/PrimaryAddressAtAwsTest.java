@@ -38,6 +38,7 @@ import org.pgwatchdog.vip.aws.RouteTables;
 /// One that points to a host needs no API there.
 /// AWS is a stand-in, and no address is put on this machine.
 @Tag("slow")
+@Tag("ci")
 final class PrimaryAddressAtAwsTest {
     private static final Duration LIMIT = Duration.ofSeconds(30);
     private static final String VPC = "vpc-0000000000000000a";

@@ -11,6 +11,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /// The exit codes and messages of the single steps, one row of [AwsStepRows] for each.
 @Tag("slow")
+@Tag("ci")
 class AwsStepCommandsTest {
     /// Loads the SDK, which takes longer than the short timeouts below.
     @BeforeAll

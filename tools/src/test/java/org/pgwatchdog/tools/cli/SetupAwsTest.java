@@ -26,6 +26,7 @@ import org.pgwatchdog.awsstandin.world.WorldBuilder;
 
 /// `setup` with the AWS methods, on an instance of the stand-in for AWS.
 @Tag("slow")
+@Tag("ci")
 class SetupAwsTest {
     private static final String VPC = "vpc-0000000a";
     private static final String MAIN = "rtb-00000001";

@@ -14,6 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Single steps as programs of their own.
 @Tag("slow")
+@Tag("ci")
 class StepProcessTest {
     private static final int SECONDS_MAX = 120;
 
