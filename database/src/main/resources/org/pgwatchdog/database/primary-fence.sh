@@ -225,9 +225,12 @@ defer_primary_after_boot() {
 }
 
 # Whether a server without standby.signal was a standby when pgwatchdog last saw it. State 2 in pg_control shows that it was
-# shut down as a standby, so an operator has removed the file in order to start it as a primary.
+# shut down as a standby, so an operator has removed the file in order to start it as a primary. An operator who has stopped
+# pgwatchdog has ended the fencing until the next boot, which an unlimited permit shows.
 was_promoted_unobserved() {
-    [ -e "$state/manage-replication" ] && is_listed "standby $data" &&
+    read_permit
+    read_clock
+    [ -e "$state/manage-replication" ] && is_listed "standby $data" && [ $((end - now)) -le "$hour" ] &&
         [ "$(integer_at "$data/global/pg_control" 16 4)" != 2 ]
 }
 

@@ -229,6 +229,11 @@ class PrimaryFenceScriptTest {
                     .isFalse();
 
             StandbyStart.setManaged(state, true);
+            permit(Permit.ALWAYS);
+            beforeStart();
+            assertThat(servers.data(0).isMarkedStandby()).as("after systemctl stop").isFalse();
+
+            permit(clock.sinceBoot() + 60 * SECOND);
             beforeStart();
             assertThat(servers.data(0).isHeldBack()).isTrue();
 
