@@ -46,7 +46,7 @@ final class Availability {
         }
         Optional<Exemption> exemption = exemption();
         exemption.ifPresent(exemptions::add);
-        if (exemption.isEmpty() && world.databases.stream().noneMatch(this::isReplaying)) {
+        if (exemption.isEmpty() && !isReplaying()) {
             waited += millis;
         }
         if (waited > LIMIT) {
@@ -56,10 +56,16 @@ final class Availability {
         }
     }
 
-    /// With `strict`, the first commit also waits for the older WAL that a standby replays as it arrives.
-    private boolean isReplaying(SimPostgres server) {
-        return server.replaysBacklog()
-                || (world.plan.synchronous() == SynchronousMode.STRICT && server.streamsBacklog());
+    private boolean isReplaying() {
+        return world.databases.stream().anyMatch(SimPostgres::replaysBacklog) || commitsAwaitBacklog();
+    }
+
+    /// With `strict`, the first commit also waits for the older WAL that a standby replays as it arrives, unless enough others have that WAL.
+    private boolean commitsAwaitBacklog() {
+        long current = world.databases.stream().filter(one -> one.streams() && !one.streamsBacklog()).count();
+        return world.plan.synchronous() == SynchronousMode.STRICT
+                && current < Math.max(1, world.checker.lastRecord().confirmations())
+                && world.databases.stream().anyMatch(SimPostgres::streamsBacklog);
     }
 
     boolean clientsWrite() {

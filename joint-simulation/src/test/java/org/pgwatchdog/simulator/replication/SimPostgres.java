@@ -254,8 +254,10 @@ final class SimPostgres {
         return runs() && standby && !isPaused() && validEnd() - replayed > CLIENTS;
     }
 
+    /// Whether WAL arrives, and its source has more of it than clients write in a moment.
     boolean streamsBacklog() {
         return source >= 0
+                && world.now() >= receivesFrom
                 && streamsFrom(source)
                 && world.databases.get(source).end - end > CLIENTS;
     }
