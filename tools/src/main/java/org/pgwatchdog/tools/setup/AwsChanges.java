@@ -21,7 +21,7 @@ final class AwsChanges {
     private final Configuration conf;
     private final SetupRequest request;
     private final Host host;
-    private final List<String> report = new ArrayList<>();
+    private final SetupReport report = new SetupReport();
     private final List<SetupPlan.Action> actions = new ArrayList<>();
     private Optional<String> lastWarning = Optional.empty();
 
@@ -91,7 +91,7 @@ final class AwsChanges {
         } else if (request.method().editsAws()) {
             throw new SetupRefusal(NO_INSTANCE + ", so it cannot use --edit-aws");
         } else {
-            report.add("note: " + NO_INSTANCE + ", so it has not checked the AWS resources");
+            report.note(NO_INSTANCE + ", so it has not checked the AWS resources");
         }
     }
 
@@ -117,8 +117,7 @@ final class AwsChanges {
         } else if (found.errors().isEmpty()) {
             report.add("AWS: no change is needed");
         }
-        Stream.concat(found.warnings().stream(), found.errors().stream())
-                .forEach(text -> report.add("warning: " + text));
+        Stream.concat(found.warnings().stream(), found.errors().stream()).forEach(report::warn);
         if (!found.errors().isEmpty()) {
             lastWarning =
                     Optional.of(
@@ -143,7 +142,7 @@ final class AwsChanges {
                 Stream.concat(errors.stream(), Stream.of("nothing was changed")).toList());
     }
 
-    List<String> report() {
+    SetupReport report() {
         return report;
     }
 

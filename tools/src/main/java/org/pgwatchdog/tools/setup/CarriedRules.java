@@ -10,7 +10,7 @@ import org.pgwatchdog.tools.access.RuleConversion;
 import org.pgwatchdog.tools.access.ServerAccess;
 
 /// The pool_hba.conf that corresponds to the pg_hba.conf of this host, and what `setup` says about it.
-record CarriedRules(String text, List<String> notes) {
+record CarriedRules(String text, SetupReport notes) {
     /// @param hosts the hosts of the cluster
     /// @param checkRole the role that `setup` has created for the checks
     /// @param needed the users that the cluster itself logs in as
@@ -42,14 +42,14 @@ record CarriedRules(String text, List<String> notes) {
                             + " their clients, or write pool_hba.conf yourself; see \"Access rules\" in docs/start/existing-server.md");
             throw new SetupRefusal(lines);
         }
-        List<String> notes = new ArrayList<>();
-        conversion.notes().forEach(note -> notes.add("note: " + note));
+        SetupReport notes = new SetupReport();
+        conversion.notes().forEach(notes::note);
         for (String rule : conversion.unsupported()) {
-            notes.add("warning: " + rule + ". Pgpool-II may refuse clients that PostgreSQL admits");
+            notes.warn(rule + ". Pgpool-II may refuse clients that PostgreSQL admits");
         }
         if (!server.admitsRemoteClients()) {
-            notes.add(
-                    "warning: pg_hba.conf admits no remote clients, so no application can log in through the virtual IP"
+            notes.warn(
+                    "pg_hba.conf admits no remote clients, so no application can log in through the virtual IP"
                             + " yet; see \"Who can log in\" in docs/connect/clients.md");
         }
         return new CarriedRules(conversion.text(checkRole, needed), notes);

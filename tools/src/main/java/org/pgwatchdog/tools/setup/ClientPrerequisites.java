@@ -41,17 +41,17 @@ final class ClientPrerequisites {
     /// Adds what the server lacks. The process must have the privileges of the server's owner.
     ///
     /// @return the lines for the report
-    List<String> addTo(List<Lack> lacks, Prerequisites needs, int backend, LocalServer server)
+    SetupReport addTo(List<Lack> lacks, Prerequisites needs, int backend, LocalServer server)
             throws IOException {
-        List<String> report = new ArrayList<>();
+        SetupReport report = new SetupReport();
         boolean isAsked = request.primaryIp().isPresent() || request.method().namesPrimaryAddress();
         boolean opens = isAsked && access.rules().filter(PoolRules::isOfNewCluster).isPresent();
         if (opens || request.replication().primary().isPresent()) {
             addRules(lacks, FileChange.read(needs.accessRules()), opens);
         }
         if (isAsked && !opens) {
-            report.add(
-                    "note: pg_hba.conf decides who can log in at the primary address, and setup adds no rule for clients to"
+            report.note(
+                    "pg_hba.conf decides who can log in at the primary address, and setup adds no rule for clients to"
                             + " it; see \"Who can log in\" in docs/connect/clients.md");
         }
         Optional<String> address =

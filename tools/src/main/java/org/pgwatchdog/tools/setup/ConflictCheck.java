@@ -45,8 +45,9 @@ record ConflictCheck(
                                     Stream.of("nothing was changed"))
                             .toList());
         }
-        List<String> report = new ArrayList<>(plan.report());
-        found.forEach(conflict -> report.add("warning: " + conflict.text()));
+        var report = new SetupReport();
+        report.addAll(plan.findings());
+        found.forEach(conflict -> report.warn(conflict.text()));
         return plan.withReport(report);
     }
 

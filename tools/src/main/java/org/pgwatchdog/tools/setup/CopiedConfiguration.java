@@ -3,7 +3,6 @@ package org.pgwatchdog.tools.setup;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -77,8 +76,8 @@ record CopiedConfiguration(Optional<PrimaryConfiguration> source) {
     }
 
     /// The values are not shown, because a command can contain a password.
-    List<String> report() {
-        List<String> lines = new ArrayList<>();
+    SetupReport report() {
+        var lines = new SetupReport();
         if (!parameters().isEmpty()) {
             lines.add(
                     "  copied from the primary into postgresql.conf: "
@@ -86,8 +85,8 @@ record CopiedConfiguration(Optional<PrimaryConfiguration> source) {
         }
         hba().ifPresent(_ -> lines.add("  copied from the primary: pg_hba.conf and pg_ident.conf"));
         if (source.filter(PrimaryConfiguration::lacksSecrets).isPresent()) {
-            lines.add(
-                    "warning: the rules that contain a password were copied as \"reject\". When this host has joined, run on"
+            lines.warn(
+                    "the rules that contain a password were copied as \"reject\". When this host has joined, run on"
                             + " another host: pgwatchdog database apply-rules");
         }
         return lines;

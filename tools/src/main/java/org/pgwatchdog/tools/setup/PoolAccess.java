@@ -3,7 +3,6 @@ package org.pgwatchdog.tools.setup;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -35,7 +34,7 @@ final class PoolAccess {
     private final Map<String, String> forPool;
     private final List<String> nodes;
     private final Path file;
-    private final List<String> notes = new ArrayList<>();
+    private final SetupReport notes = new SetupReport();
     private String present = "";
     private String planned = "";
 
@@ -81,8 +80,8 @@ final class PoolAccess {
                     "--update-access needs manage_replication = on, and cannot be used with --root");
         }
         if (checkRole().isEmpty()) {
-            notes.add(
-                    "note: the test login of pgwatchdog status needs a rule that admits sr_check_user from the cluster's hosts");
+            notes.note(
+                    "the test login of pgwatchdog status needs a rule that admits sr_check_user from the cluster's hosts");
         }
         ServerAccess server = server();
         if (!server.admitsRemoteClients()) {
@@ -120,7 +119,7 @@ final class PoolAccess {
                                     + PoolRules.POOL_ONLY
                                     + "\" if that is intended. To have setup write the file, delete it"));
         }
-        notes.add("note: " + file + " has your own rules, and is kept");
+        notes.note(file + " has your own rules, and is kept");
         checkRole()
                 .filter(role -> !present.contains(role))
                 .ifPresent(role -> planned = PoolRules.forCheckRole(role) + present);
@@ -154,8 +153,8 @@ final class PoolAccess {
             }
             // The hosts of a cluster without data may be set up in any order.
             useDefault(server().superusers());
-            notes.add(
-                    "warning: the access rules could not be read from "
+            notes.warn(
+                    "the access rules could not be read from "
                             + primary
                             + ". Ignore this if that is a new, empty server. If it has data or users, set up its host, restart"
                             + " it if necessary, and run this command again before you restart Pgpool-II here");
@@ -166,8 +165,8 @@ final class PoolAccess {
         } else if (mayChoose()) {
             forPool.put(ENABLE, "on");
             planned = PoolRules.ofEarlierRelease();
-            notes.add(
-                    "warning: the primary has no copy of its pool_hba.conf, so this host admits every user. If the other hosts"
+            notes.warn(
+                    "the primary has no copy of its pool_hba.conf, so this host admits every user. If the other hosts"
                             + " have other rules, copy that file from "
                             + primary
                             + " before you restart Pgpool-II here");
@@ -178,14 +177,13 @@ final class PoolAccess {
         enable();
         if (isUnedited) {
             planned = shared;
-            notes.add(
-                    "note: pool_hba.conf is the one that setup has last seen on "
+            notes.note(
+                    "pool_hba.conf is the one that setup has last seen on "
                             + primary
                             + ". If you have edited it since, make the same changes here");
         } else if (!shared.equals(present)) {
-            notes.add(
-                    "warning: "
-                            + file
+            notes.warn(
+                    file
                             + " has your own rules, and is kept, but it differs from the file on "
                             + primary);
         }
@@ -198,8 +196,8 @@ final class PoolAccess {
                 sharedBy(primary, false).ifPresent(shared -> planned = shared);
             }
         } catch (SessionException failed) {
-            notes.add(
-                    "note: the access rules could not be read from "
+            notes.note(
+                    "the access rules could not be read from "
                             + primary
                             + ": "
                             + failed.getMessage());
@@ -319,8 +317,8 @@ final class PoolAccess {
                                 true));
     }
 
-    List<String> report() {
-        List<String> lines = new ArrayList<>();
+    SetupReport report() {
+        var lines = new SetupReport();
         if (change().isPresent()) {
             lines.add("for pgpool's own " + file + ", in place of its rules:");
             planned.lines()

@@ -3,7 +3,6 @@ package org.pgwatchdog.tools.setup;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -52,13 +51,13 @@ record PoolSamples(SetupRequest request, Path directory) {
                         .map(directory::resolve)
                         .filter(file -> !Files.exists(file) && Files.isRegularFile(sampleOf(file)))
                         .toList();
-        List<String> report = new ArrayList<>();
+        SetupReport report = new SetupReport();
         missing.forEach(file -> report.add(file + ": created from its sample"));
         SetupPlan plan =
                 isDryRun
                         ? planner.plan(sampleOf(directory.resolve(MAIN)))
                         : planWith(missing, planner);
-        plan.report().forEach(line -> report.add(line.replace(MAIN + SUFFIX, MAIN)));
+        report.addAll(plan.findings(), line -> line.replace(MAIN + SUFFIX, MAIN));
         return plan.withReport(report);
     }
 

@@ -34,7 +34,7 @@ final class PostgresChanges {
     private final ReplicationRequest request;
     private final ReplicationPlan plan;
     private final RolePasswords passwords;
-    private final List<String> report = new ArrayList<>();
+    private final SetupReport report = new SetupReport();
     private final List<FileChange> files = new ArrayList<>();
     private final List<SetupPlan.Action> actions = new ArrayList<>();
     private final List<String> restarts = new ArrayList<>();
@@ -108,7 +108,7 @@ final class PostgresChanges {
         actions.subList(firstAction, actions.size()).replaceAll(action -> action.by(owner));
     }
 
-    List<String> report() {
+    SetupReport report() {
         return report;
     }
 
@@ -292,8 +292,8 @@ final class PostgresChanges {
             report.addAll(new PrimaryRestart(lacks).report());
             if (request.primary().isPresent() && !needs.hasRole() && !needs.isUnused()) {
                 startsLast = true;
-                report.add(
-                        "warning: start pgwatchdog on the other hosts before you start it here. Without a majority of"
+                report.warn(
+                        "start pgwatchdog on the other hosts before you start it here. Without a majority of"
                                 + " the nodes, pgwatchdog suspends the primary after one minute; see docs/start/existing-server.md");
             }
         }
@@ -336,8 +336,8 @@ final class PostgresChanges {
 
     private void noteKeptRole(int backend, boolean isStandby) throws SetupRefusal {
         if (request.primary().isPresent() && isToBeCopied(backend) != isStandby) {
-            report.add(
-                    "note: --primary changes no server that is already set up, so this one remains "
+            report.note(
+                    "--primary changes no server that is already set up, so this one remains "
                             + (isStandby ? "a standby" : "a primary")
                             + ". To move the primary, use pgwatchdog database switchover");
         }
@@ -358,8 +358,8 @@ final class PostgresChanges {
                         report.add(
                                 "  no systemd unit was found for this server: restart it yourself before you start pgwatchdog"));
         if (isPrimary) {
-            unit.ifPresent(name ->
-                    actions.add(SetupPlan.Action.telling(() -> PrimaryRestart.reminder(name))));
+            unit.ifPresent(
+                    name -> actions.add(SetupPlan.Action.warning(PrimaryRestart.reminder(name))));
         }
     }
 

@@ -29,7 +29,7 @@ final class PrimaryAddressChanges {
     private final Path certificate;
     private final Path key;
     private final List<Lack> lacks = new ArrayList<>();
-    private final List<String> report = new ArrayList<>();
+    private final SetupReport report = new SetupReport();
     private final List<FileChange> files = new ArrayList<>();
 
     /// @param directory that of pgwatchdog's own files
@@ -66,8 +66,8 @@ final class PrimaryAddressChanges {
             return;
         }
         if (hasTls && !used.equals(certificate) && !used.toString().equals(PLACEHOLDER)) {
-            report.add(
-                    "warning: the certificate "
+            report.warn(
+                    "the certificate "
                             + used
                             + " does not name "
                             + address
@@ -76,8 +76,8 @@ final class PrimaryAddressChanges {
             return;
         }
         if (!hasTls && settings.containsKey("tls_rules")) {
-            report.add(
-                    "warning: clients of the primary address cannot use TLS. setup leaves ssl off, because the hostssl and"
+            report.warn(
+                    "clients of the primary address cannot use TLS. setup leaves ssl off, because the hostssl and"
                             + " hostnossl rules of pg_hba.conf would then admit other clients");
             return;
         }
@@ -110,7 +110,7 @@ final class PrimaryAddressChanges {
         return lacks;
     }
 
-    List<String> report() {
+    SetupReport report() {
         return report;
     }
 

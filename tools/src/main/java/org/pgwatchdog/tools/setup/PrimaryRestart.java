@@ -1,6 +1,5 @@
 package org.pgwatchdog.tools.setup;
 
-import java.util.ArrayList;
 import java.util.List;
 import org.pgwatchdog.replication.Prerequisites;
 
@@ -15,16 +14,17 @@ record PrimaryRestart(List<Prerequisites.Lack> lacks) {
     }
 
     /// The lines for the report, which a dry run shows, too.
-    List<String> report() {
+    SetupReport report() {
+        var lines = new SetupReport();
         if (causes().isEmpty()) {
-            return List.of("the primary on this host needs no restart");
+            lines.add("the primary on this host needs no restart");
+            return lines;
         }
-        List<String> lines = new ArrayList<>();
-        lines.add(
-                "warning: the primary on this host must be restarted, because these settings take effect only at server start:");
-        causes().forEach(lack -> lines.add("  " + lack.line() + "   # " + lack.reason()));
-        lines.add(
-                "  The restart terminates all sessions, and clients cannot connect until it has finished."
+        lines.warn(
+                "the primary on this host must be restarted, because these settings take effect only at server start:");
+        causes().forEach(lack -> lines.explain(lack.line() + "   # " + lack.reason()));
+        lines.explain(
+                "The restart terminates all sessions, and clients cannot connect until it has finished."
                         + " setup does not restart the server itself, so you can choose the time.");
         return lines;
     }
@@ -33,7 +33,7 @@ record PrimaryRestart(List<Prerequisites.Lack> lacks) {
     ///
     /// @param unit the systemd unit of the server, which that command names
     static String reminder(String unit) {
-        return "warning: restarting "
+        return "restarting "
                 + unit
                 + " interrupts the clients of the primary; see above for the reason";
     }

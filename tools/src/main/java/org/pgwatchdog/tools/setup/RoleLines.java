@@ -104,7 +104,7 @@ final class RoleLines {
                 if (attempt == LOGIN_ATTEMPTS - 1 && failed.kind() == FailureKind.UNSEEN) {
                     doubt =
                             Optional.of(
-                                    "note: the roles on "
+                                    "the roles on "
                                             + host
                                             + " could not be checked ("
                                             + failed.getMessage()

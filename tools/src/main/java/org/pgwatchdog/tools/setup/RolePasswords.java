@@ -28,7 +28,7 @@ final class RolePasswords {
     private final WatchdogSettings settings;
     private final ReplicationPlan plan;
     private final RoleLines roles;
-    private final List<String> report = new ArrayList<>();
+    private final SetupReport report = new SetupReport();
     private final List<FileChange> files = new ArrayList<>();
     private final List<SetupPlan.Action> actions = new ArrayList<>();
 
@@ -46,7 +46,7 @@ final class RolePasswords {
         this.roles = roles;
     }
 
-    List<String> report() {
+    SetupReport report() {
         return report;
     }
 
@@ -152,7 +152,7 @@ final class RolePasswords {
     void plan(SetupRequest setup, Path poolFile) throws IOException {
         updatesRoles = setup.replication().updatesRoles();
         password = roles.password(plan);
-        roles.doubt().ifPresent(report::add);
+        roles.doubt().ifPresent(report::note);
         Optional<Path> file = roles.poolPasswd();
         if (file.isEmpty()) {
             return;

@@ -43,7 +43,7 @@ public final class Setup {
     private final SetupKey key;
     private final RoleLines roles;
     private final AwsChanges aws;
-    private final List<String> report = new ArrayList<>();
+    private final SetupReport report = new SetupReport();
     private final List<String> notes = new ArrayList<>();
     private final List<FileChange> files = new ArrayList<>();
     private final Optional<Account> reader;
@@ -135,9 +135,7 @@ public final class Setup {
     }
 
     private Draft plan() throws SetupRefusal, IOException {
-        new ServerControl(request, host, conf)
-                .check()
-                .forEach(text -> report.add("warning: " + text));
+        new ServerControl(request, host, conf).check().forEach(report::warn);
         OwnFile own = new OwnFile(conf);
         OwnLines lines = new OwnLines(conf, own);
         List<String> nodes = lines.nodes(request.nodes());
@@ -350,9 +348,9 @@ public final class Setup {
         }
         notes.addAll(host.ignoredPools());
         listChange.flatMap(NodeListChange::leftovers).ifPresent(notes::add);
-        notes.forEach(note -> report.add("note: " + note));
-        result.warnings().forEach(warning -> report.add("warning: " + warning));
-        key.warning().ifPresent(warning -> report.add("warning: " + warning));
+        notes.forEach(report::note);
+        result.warnings().forEach(warning -> report.warn(warning.toString()));
+        key.warning().ifPresent(report::warn);
         report.add(verdict);
         List<FileChange> due = new ArrayList<>();
         for (FileChange change : files) {

@@ -5,18 +5,17 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 import org.pgwatchdog.command.Account;
 import org.pgwatchdog.daemon.json.JsonOut;
 
 /// The findings of `setup` and the files that it will write. Nothing is written before [#write].
 ///
-/// @param report the findings, and each line to write with its reason
+/// @param findings what was found, and each line to write with its reason
 /// @param next the next command for the operator
 /// @param preparations what is done before the files are written, so that its failure leaves the host unchanged
 /// @param lastWarning a warning that is printed after everything else, because clients may not reach the cluster
 public record SetupPlan(
-        List<String> report,
+        SetupReport findings,
         List<FileChange> files,
         List<Action> actions,
         String next,
@@ -32,6 +31,9 @@ public record SetupPlan(
 
         /// The same action, done with the privileges of this user.
         default Action by(Optional<Account> user) {
+            if (this instanceof Warning) {
+                return this;
+            }
             Action delegated = () -> Delegates.as(user, this::run);
             return this instanceof Incidental ? delegated.incidental() : delegated;
         }
@@ -41,10 +43,22 @@ public record SetupPlan(
             return new Incidental(this);
         }
 
-        /// An action that only prints a line.
-        static Action telling(Supplier<String> line) {
-            return new Incidental(line::get);
+        /// An action that only prints a warning.
+        static Action warning(String text) {
+            return new Warning(text);
         }
+    }
+
+    private record Warning(String text) implements Action {
+        @Override
+        public String run() {
+            return text;
+        }
+    }
+
+    /// The findings as text.
+    public List<String> report() {
+        return findings.lines();
     }
 
     private record Incidental(Action action) implements Action {
@@ -58,34 +72,35 @@ public record SetupPlan(
     public boolean changesHost() {
         return !files.isEmpty()
                 || !preparations.isEmpty()
-                || actions.stream().anyMatch(action -> !(action instanceof Incidental));
+                || actions.stream()
+                        .anyMatch(action ->
+                                !(action instanceof Incidental || action instanceof Warning));
     }
 
     /// The same plan with another next step.
     SetupPlan withNext(String step) {
-        return new SetupPlan(report, files, actions, step, preparations, lastWarning, summary);
+        return new SetupPlan(findings, files, actions, step, preparations, lastWarning, summary);
     }
 
-    SetupPlan withReport(List<String> lines) {
+    SetupPlan withReport(SetupReport lines) {
         return new SetupPlan(lines, files, actions, next, preparations, lastWarning, summary);
     }
 
     /// Prints the details, makes the changes unless this is a dry run, and prints the summary and the next step.
     public void runAndPrint(boolean isDryRun, Consumer<String> out) throws IOException {
-        ReportSections planned = ReportSections.of(report);
-        planned.details().forEach(out);
-        ReportSections done;
+        findings.details().forEach(out);
+        SetupReport done;
         try {
-            done = ReportSections.of(isDryRun ? List.of() : write());
+            done = isDryRun ? new SetupReport() : apply();
         } catch (IOException e) {
-            planned.remarks().forEach(out);
+            findings.remarks().forEach(out);
             throw e;
         }
         done.details().forEach(out);
         out.accept("");
         summary.lines(files.stream().map(FileChange::file).distinct().toList(), isDryRun)
                 .forEach(out);
-        planned.remarks().forEach(out);
+        findings.remarks().forEach(out);
         done.remarks().forEach(out);
         shownKey(isDryRun).ifPresent(out);
         out.accept("next: " + (isDryRun && changesHost() ? "the same without --dry-run" : next));
@@ -94,7 +109,7 @@ public record SetupPlan(
 
     /// Makes the changes unless this is a dry run, and returns the result for a configuration tool.
     public JsonOut runForJson(boolean isDryRun) throws IOException {
-        List<String> lines = new ArrayList<>(report);
+        List<String> lines = new ArrayList<>(report());
         if (!isDryRun) {
             lines.addAll(write());
         }
@@ -127,14 +142,19 @@ public record SetupPlan(
             delegated.add(change.by(delegates.forLocation(change.file())));
             delegated.getLast().requirePermission();
         }
-        return new SetupPlan(report, delegated, actions, next, preparations, lastWarning, summary);
+        return new SetupPlan(
+                findings, delegated, actions, next, preparations, lastWarning, summary);
     }
 
     /// Makes the preparations, writes all files, and then does the rest.
     ///
     /// @return one line for each written file
     public List<String> write() throws IOException {
-        List<String> written = new ArrayList<>();
+        return apply().lines();
+    }
+
+    private SetupReport apply() throws IOException {
+        var written = new SetupReport();
         for (Action preparation : preparations) {
             written.add(preparation.run());
         }
@@ -146,7 +166,9 @@ public record SetupPlan(
             written.add("written: " + change.file() + copy);
         }
         for (Action action : actions) {
-            Optional.of(action.run()).filter(line -> !line.isEmpty()).ifPresent(written::add);
+            Optional.of(action.run())
+                    .filter(line -> !line.isEmpty())
+                    .ifPresent(action instanceof Warning ? written::warn : written::add);
         }
         return written;
     }

@@ -3,6 +3,8 @@ package org.pgwatchdog.tools.setup;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
+import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.pgwatchdog.replication.Prerequisites.Lack;
@@ -33,9 +35,11 @@ final class ExistingServerReportTest {
 
     @Test
     void nothingElseStopsSetup() throws SetupRefusal {
-        assertThat(ComparisonReport.of(comparison(WARNING), true)).contains("  warning: no rule");
-        assertThat(ComparisonReport.of(comparison(ERROR), false)).contains("  error: no directory");
-        assertThat(ComparisonReport.of(comparison(), true))
+        assertThat(ComparisonReport.of(comparison(WARNING), true).lines())
+                .contains("  warning: no rule");
+        assertThat(ComparisonReport.of(comparison(ERROR), false).lines())
+                .contains("  error: no directory");
+        assertThat(ComparisonReport.of(comparison(), true).lines())
                 .containsExactly("this host does not differ from the primary on pg1");
     }
 
@@ -44,11 +48,41 @@ final class ExistingServerReportTest {
         Lack reload = new Lack(Place.SETTING, "wal_keep_size = '1GB'", "for a standby");
         Lack restart = new Lack(Place.SETTING_AT_START, "wal_log_hints = on", "for pg_rewind");
 
-        assertThat(new PrimaryRestart(List.of(reload)).report())
+        assertThat(new PrimaryRestart(List.of(reload)).report().lines())
                 .containsExactly("the primary on this host needs no restart");
-        assertThat(String.join("\n", new PrimaryRestart(List.of(reload, restart)).report()))
+        assertThat(String.join("\n", new PrimaryRestart(List.of(reload, restart)).report().lines()))
                 .contains("must be restarted", "wal_log_hints = on   # for pg_rewind")
                 .doesNotContain("wal_keep_size");
+    }
+
+    @Test
+    void warningsArePrintedLastWithTheirExplanations() {
+        Lack lack = new Lack(Place.SETTING_AT_START, "wal_log_hints = on", "for pg_rewind");
+        SetupReport report = new PrimaryRestart(List.of(lack)).report();
+        report.addAll(ComparisonReport.notCompared("no response"));
+        List<String> remarks = new ArrayList<>(report.lines());
+        report.add("  a detail");
+        report.note("a note");
+        report.add("warning: the name of a file");
+
+        assertThat(report.details()).containsExactly("  a detail", "warning: the name of a file");
+        remarks.addFirst("note: a note");
+        assertThat(report.remarks()).isEqualTo(remarks);
+    }
+
+    @Test
+    void aLongListOfDifferencesIsRepeatedInPartWithItsErrorsFirst() throws SetupRefusal {
+        var differences = new HostFinding[21];
+        Arrays.fill(differences, WARNING);
+        differences[20] = ERROR;
+
+        SetupReport report = ComparisonReport.of(comparison(differences), false);
+
+        assertThat(report.details()).hasSize(43).isEqualTo(report.lines());
+        assertThat(report.remarks())
+                .hasSize(6)
+                .startsWith("error: no directory")
+                .endsWith("warning: 16 more differences are listed above");
     }
 
     private static HostComparison comparison(HostFinding... differences) {
