@@ -114,7 +114,7 @@ record NodeReports(
                                     now.backends()
                                             .replication()
                                             .forecast()
-                                            .filter(it -> it.obstacle().equals(Forecast.PENDING))
+                                            .filter(Forecast::isPending)
                                             .isPresent();
                             return pending && !time.spent() && Waits.sleep(RETRY)
                                     ? settledStatus(time)

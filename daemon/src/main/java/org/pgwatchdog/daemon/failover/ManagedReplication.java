@@ -36,6 +36,7 @@ import org.pgwatchdog.replication.ServerReadiness;
 import org.pgwatchdog.replication.SlowServers;
 import org.pgwatchdog.replication.epoch.RecordAuthority;
 import org.pgwatchdog.replication.rules.ClusterView;
+import org.pgwatchdog.replication.rules.MaintenanceMode;
 import org.pgwatchdog.replication.rules.Report;
 import org.pgwatchdog.replication.rules.Trouble;
 
@@ -253,12 +254,14 @@ public final class ManagedReplication implements ReplicationAccess, AutoCloseabl
                         reports,
                         cluster.view(),
                         cluster.localRecord().record().primary(),
-                        cluster.nodes().stream().filter(id -> !cluster.isReachable(id)).toList());
+                        cluster.nodes().stream().filter(id -> !cluster.isReachable(id)).toList(),
+                        cluster.isInMaintenance() || MaintenanceMode.isReported(reports));
         return new ReplicationStatus(
                 reports.stream().map(advice::adapt).toList(),
                 advice.vacancy(replication::vacancy),
                 Optional.of(advice.adapt(replication.forecast(reports))),
-                cluster.localRecord().record().detached());
+                cluster.localRecord().record().detached(),
+                advice.inMaintenance());
     }
 
     /// The role of this host's server; empty unless there is exactly one. Blocks for half a second at most.

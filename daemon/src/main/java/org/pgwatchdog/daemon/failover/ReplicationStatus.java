@@ -9,7 +9,6 @@ import java.util.Set;
 import org.pgwatchdog.command.progress.StepProgress;
 import org.pgwatchdog.daemon.json.JsonOut;
 import org.pgwatchdog.daemon.status.HistoryEntry;
-import org.pgwatchdog.replication.advice.Obstacle;
 import org.pgwatchdog.replication.rules.Details;
 import org.pgwatchdog.replication.rules.Forecast;
 import org.pgwatchdog.replication.rules.MaintenanceMode;
@@ -23,11 +22,13 @@ import org.pgwatchdog.replication.rules.Trouble;
 /// @param vacancy why the cluster has no primary, and how to get one
 /// @param forecast what a failover would do now; empty without `manage_replication`
 /// @param detached the standbys that an operator has detached, according to this node's copy of the cluster record
+/// @param isInMaintenance whether this node or the node of any backend is in maintenance mode
 public record ReplicationStatus(
         List<Report> reports,
         Optional<String> vacancy,
         Optional<Forecast> forecast,
-        Set<Integer> detached) {
+        Set<Integer> detached,
+        boolean isInMaintenance) {
     public static final ReplicationStatus NONE = new ReplicationStatus(List.of(), Optional.empty());
 
     private static final long SHORT_STEP_MILLIS = 2_000;
@@ -54,19 +55,12 @@ public record ReplicationStatus(
     /// A status in which an operator has detached no standby.
     public ReplicationStatus(
             List<Report> reports, Optional<String> vacancy, Optional<Forecast> forecast) {
-        this(reports, vacancy, forecast, Set.of());
+        this(reports, vacancy, forecast, Set.of(), MaintenanceMode.isReported(reports));
     }
 
     /// A status without a forecast.
     public ReplicationStatus(List<Report> reports, Optional<String> vacancy) {
         this(reports, vacancy, Optional.empty());
-    }
-
-    /// Whether this node or the node of any backend is in maintenance mode.
-    public boolean isInMaintenance() {
-        return MaintenanceMode.isReported(reports)
-                || forecast.filter(it -> it.obstacle().startsWith(Obstacle.MAINTENANCE.cause()))
-                        .isPresent();
     }
 
     public Optional<Report> of(int backend) {

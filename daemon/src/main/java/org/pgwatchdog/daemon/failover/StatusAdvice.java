@@ -17,8 +17,13 @@ import org.pgwatchdog.replication.rules.Trouble;
 ///
 /// @param recordedPrimary the primary according to the cluster record; negative if unknown
 /// @param missingNodes the nodes that this node cannot reach
+/// @param inMaintenance whether this node or the node of any backend is in maintenance mode
 record StatusAdvice(
-        List<Report> reports, ClusterView view, int recordedPrimary, List<NodeId> missingNodes) {
+        List<Report> reports,
+        ClusterView view,
+        int recordedPrimary,
+        List<NodeId> missingNodes,
+        boolean inMaintenance) {
 
     /// A node without a leader knows of no primary, although the other nodes may have one.
     private boolean lacksPrimary() {
@@ -44,18 +49,13 @@ record StatusAdvice(
         }
         return ofLeader.get()
                 .or(this::ownReason)
-                .map(reason -> withAbsentServers(withMaintenanceAdvice(reason)));
+                .map(reason -> withAbsentServers(inMaintenance ? maintenanceAdvice() : reason));
     }
 
     /// The leader gives no reason during its first attempt, or if it is of an earlier release.
     private Optional<String> ownReason() {
-        if (view.primary() >= 0) {
-            return Optional.empty();
-        }
-        return Optional.of(
-                MaintenanceMode.isReported(reports)
-                        ? MaintenanceMode.OBSTACLE
-                        : "the leader has not promoted a standby yet");
+        return Optional.of("the leader has not promoted a standby yet")
+                .filter(_ -> view.primary() < 0);
     }
 
     private String withAbsentServers(String reason) {
@@ -75,12 +75,10 @@ record StatusAdvice(
 
     /// The forecast, with a way out of maintenance mode that works now.
     Forecast adapt(Forecast forecast) {
-        return forecast.obstacle().equals(MaintenanceMode.OBSTACLE)
-                ? forecast.blockedBy(withMaintenanceAdvice(forecast.obstacle()))
-                : forecast;
+        return inMaintenance ? forecast.blockedBy(maintenanceAdvice()) : forecast;
     }
 
-    private String withMaintenanceAdvice(String text) {
+    private String maintenanceAdvice() {
         String choice;
         if (!missingNodes.isEmpty()) {
             choice =
@@ -91,14 +89,12 @@ record StatusAdvice(
             choice =
                     "have exactly one backend run as the primary, or leave the choice to the cluster";
         } else {
-            return text;
+            return Obstacle.MAINTENANCE.text();
         }
-        return text.replace(
-                MaintenanceMode.OBSTACLE,
-                Obstacle.MAINTENANCE.cause()
-                        + "; to end it, first "
-                        + choice
-                        + " and run: pgwatchdog maintenance off --force");
+        return Obstacle.MAINTENANCE.cause()
+                + "; to end it, first "
+                + choice
+                + " and run: pgwatchdog maintenance off --force";
     }
 
     /// The report, with a note if its remedy needs a primary.

@@ -57,17 +57,23 @@ class StatusAdviceTest {
     void theAdvisedEndOfMaintenanceModeWouldBeAccepted() {
         var blocked = new Forecast(0, -1, 0, false, MaintenanceMode.OBSTACLE, List.of());
 
-        assertThat(advice(State.PRIMARY, LED).adapt(blocked).obstacle())
+        assertThat(inMaintenance(State.PRIMARY, LED).adapt(blocked).obstacle())
                 .startsWith("maintenance mode is on")
                 .endsWith("maintenance off");
-        assertThat(advice(State.STOPPED, VACANT).adapt(blocked).obstacle())
+        assertThat(inMaintenance(State.STOPPED, VACANT).adapt(blocked).obstacle())
                 .endsWith("maintenance off --force");
-        assertThat(advice(State.PRIMARY, LED, NodeId.of(2)).adapt(blocked).obstacle())
+        assertThat(inMaintenance(State.PRIMARY, LED, NodeId.of(2)).adapt(blocked).obstacle())
                 .contains("start node 2")
                 .endsWith("maintenance off --force");
     }
 
     private static StatusAdvice advice(State first, ClusterView view, NodeId... missing) {
-        return new StatusAdvice(List.of(Report.of(0, first), EMPTY), view, 0, List.of(missing));
+        return new StatusAdvice(
+                List.of(Report.of(0, first), EMPTY), view, 0, List.of(missing), false);
+    }
+
+    private static StatusAdvice inMaintenance(State first, ClusterView view, NodeId... missing) {
+        return new StatusAdvice(
+                List.of(Report.of(0, first), EMPTY), view, 0, List.of(missing), true);
     }
 }

@@ -85,6 +85,11 @@ public record Forecast(
         return obstacle.isEmpty();
     }
 
+    /// Whether checks are still in progress, so that it is worth asking again.
+    public boolean isPending() {
+        return obstacle.equals(PENDING);
+    }
+
     /// The same forecast with a step that could not be checked.
     Forecast undecided(String reason) {
         return new Forecast(
