@@ -105,7 +105,7 @@ public final class PrimaryFence implements AutoCloseable, Fence {
     ///
     /// After a reboot there is no permit. For example, B may have been promoted while the host of the primary A was
     /// down, so A must not accept writes until the leader permits it.
-    private static long firstEnd(PermitFile.Last last, ServerList list, long now) {
+    static long firstEnd(PermitFile.Last last, ServerList list, long now) {
         boolean listed =
                 StandbyStart.isManaged(list.directory()) ? !list.isEmpty() : list.hasPrimary();
         boolean fenced = last.exists() && listed && last.end() != Permit.ALWAYS;
