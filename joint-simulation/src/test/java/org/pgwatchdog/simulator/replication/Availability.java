@@ -57,12 +57,16 @@ final class Availability {
     }
 
     private boolean isReplaying() {
-        return world.databases.stream().anyMatch(SimPostgres::replaysBacklog) || commitsAwaitBacklog();
+        return world.databases.stream().anyMatch(SimPostgres::replaysBacklog)
+                || commitsAwaitBacklog();
     }
 
     /// With `strict`, the first commit also waits for the older WAL that a standby replays as it arrives, unless enough others have that WAL.
     private boolean commitsAwaitBacklog() {
-        long current = world.databases.stream().filter(one -> one.streams() && !one.streamsBacklog()).count();
+        long current =
+                world.databases.stream()
+                        .filter(one -> one.streams() && !one.streamsBacklog())
+                        .count();
         return world.plan.synchronous() == SynchronousMode.STRICT
                 && current < Math.max(1, world.checker.lastRecord().confirmations())
                 && world.databases.stream().anyMatch(SimPostgres::streamsBacklog);

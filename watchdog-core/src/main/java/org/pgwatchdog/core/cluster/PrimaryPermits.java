@@ -169,6 +169,7 @@ public final class PrimaryPermits {
         // Without a lease, another leader may be making these decisions.
         boolean decides = cluster.leadsLocally() && (!isLimited() || cluster.lease().permits());
         if (!decides || cluster.witness().holdsBack()) {
+            recorded.restartWait();
             return;
         }
         if (reports.current().isEmpty()) {

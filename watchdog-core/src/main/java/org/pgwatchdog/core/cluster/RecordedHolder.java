@@ -55,6 +55,13 @@ public final class RecordedHolder implements HolderRule {
         askFrom = MonotonicTime.ZERO;
     }
 
+    /// A leader without a majority cannot read the record, so that time does not count toward its patience.
+    void restartWait() {
+        if (!read) {
+            awaitedUntil = MonotonicTime.NEVER;
+        }
+    }
+
     private boolean isExpected() {
         return readable && cluster.config().failover().promotesByRecord() && permits.isLimited();
     }
