@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -53,6 +54,7 @@ import org.pgwatchdog.daemon.reach.Suspects;
 import org.pgwatchdog.daemon.readiness.NodeCondition;
 import org.pgwatchdog.daemon.restart.RestartMark;
 import org.pgwatchdog.daemon.restart.RestartNote;
+import org.pgwatchdog.daemon.restart.RestartTurns;
 import org.pgwatchdog.daemon.roles.LeaderChoice;
 import org.pgwatchdog.daemon.roles.RoleWatch;
 import org.pgwatchdog.daemon.status.EventHistory;
@@ -108,6 +110,7 @@ public final class Daemon {
     private final VipGuards guards = VipGuards.ofThisProcess();
     private final RestartMark restart = RestartMark.of(System.getenv());
     private final RestartNote restartNote;
+    private final RestartTurns turns;
     private final VipWiring vip;
     private final EscalationRunner escalation;
     private final Suspects suspects;
@@ -151,6 +154,7 @@ public final class Daemon {
                         Optional.of(restartNote));
         this.suspects = new Suspects(this::clusterNow, notices, escalation::warmUp);
         this.peers = new PeerRequests(settings.cluster().localId(), this::requestChannel);
+        this.turns = new RestartTurns(peers, this::reachablePeers);
         var commands = new OperatorCommands();
         ControlHandler controlHandler = new ControlHandler(commands);
         this.bridge =
@@ -381,6 +385,11 @@ public final class Daemon {
         new JoinWait(this::clusterNow, databases.fencing()::lacksPermit).await();
     }
 
+    /// Lets the next node restart.
+    void startCompleted() {
+        turns.joined();
+    }
+
     /// Waits for the end of the node and returns the process's exit code.
     public int await() throws InterruptedException {
         try {
@@ -391,7 +400,8 @@ public final class Daemon {
     }
 
     /// Stops the node in order: hands leadership over, tells the peers, releases the virtual IP. If the service manager is
-    /// about to start it again, the virtual IP stays here instead, where that is safe. Returns at once; see [#await].
+    /// about to start it again, the virtual IP stays here instead, where that is safe. A restart first waits for those of other nodes.
+    /// Returns at once; see [#await].
     public void stop(String reason) {
         if (stopWanted) {
             return;
@@ -399,6 +409,22 @@ public final class Daemon {
         stopWanted = true;
         stopListener.run();
         notices.tell("STOP", NoticeLevel.INFO, "stopping: " + reason);
+        if (restart.isSet() && hasLeases(settings)) {
+            onOwnThread(
+                    "restart-turn",
+                    () -> {
+                        try {
+                            boolean _ = turns.take(RestartTurns.LIMIT);
+                        } finally {
+                            stopCore(reason);
+                        }
+                    });
+        } else {
+            stopCore(reason);
+        }
+    }
+
+    private void stopCore(String reason) {
         CompletableFuture.delayedExecutor(STOP_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
                 .execute(() -> end(1, "the orderly stop did not end in time"));
         boolean comesBack = restart.isSet() && escalation.mayBeLeft();
@@ -506,6 +532,10 @@ public final class Daemon {
 
     private CompletableFuture<byte[]> askPeer(NodeId peer, byte[] question) {
         return stack.ask(peer, question);
+    }
+
+    private List<NodeId> reachablePeers() {
+        return CoreAnswers.await(clusterNow()).map(PeerRequests::reachableIn).orElse(List.of());
     }
 
     private RequestChannel requestChannel() {

@@ -160,6 +160,7 @@ final class RunCommand {
             if (systemd.isPresent()) {
                 daemon.awaitJoin();
             }
+            daemon.startCompleted();
             started.accept(daemon);
             systemd.ready(daemon::pulse);
             systemd.extendWatchdogTime(settings.timeoutFactor());

@@ -162,6 +162,36 @@ class RestartedServiceIT {
         assertThat(gone).as(Safety.ONE_HOLDER).isBeforeOrEqualTo(came);
     }
 
+    /// As after `apt upgrade` on all hosts at the same time.
+    @Test
+    @Order(2)
+    void simultaneousRestartsTakeTurnsAndKeepTheSessions() throws IOException {
+        int leader = leader().orElseThrow();
+        LocalDateTime begun = LocalDateTime.now();
+        try (Socket session =
+                hosts.client().call(Command.PATIENCE, () -> new Socket(hosts.vip(), POOL))) {
+            List<String> before =
+                    machines.stream()
+                            .map(one -> one.property(ShippedUnit.NAME, "InvocationID"))
+                            .toList();
+            machines.forEach(one ->
+                    one.run("systemctl", "try-restart", "--no-block", ShippedUnit.NAME).orThrow());
+            for (SystemdHost one : machines) {
+                Await.untilTrue(
+                        one + " has restarted",
+                        START,
+                        () ->
+                                !before.contains(one.property(ShippedUnit.NAME, "InvocationID"))
+                                        && one.property(ShippedUnit.NAME, "ActiveState")
+                                                .equals("active"));
+            }
+
+            assertThat(answers(session, 1)).as(() -> journal(leader)).isTrue();
+        }
+        assertThat(events.get(leader).first(false, begun)).as(() -> journal(leader)).isEmpty();
+        assertThat(leader()).contains(leader);
+    }
+
     /// As configuration management does it: each restart begins as soon as the previous command has returned.
     @Test
     @Order(2)
