@@ -278,6 +278,13 @@ final class ChangeSources {
 
     /// Withdraws the request to detach a backend, unless an operator ordered it or a probe is still finding that out.
     void backendAnswers(int backend) {
+        if (isAwaitedByFailover(backend)
+                && state.backends().isQuarantined(backend)
+                && desiredChanges.find(DesiredChange.Aim.DETACH, backend).isPresent()) {
+            // A server that is only starting stays in quarantine. If it fails again, the vote must
+            // be repeated.
+            blackout.postpone(backend);
+        }
         failing.remove(backend);
         desiredChanges.withdraw(
                 DesiredChange.Aim.DETACH,
