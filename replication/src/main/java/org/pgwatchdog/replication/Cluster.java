@@ -20,6 +20,11 @@ public interface Cluster {
     /// Whether this node may carry out a failover now: it leads, or the leader is a native, which only runs commands.
     boolean mayFailOver();
 
+    /// Whether this node still regards itself as the leader, although its lease has expired. Another one may lead by now.
+    default boolean hasLostLease() {
+        return false;
+    }
+
     /// Whether this node is in maintenance mode, in which it leaves the servers to the operator. Returns at once.
     default boolean isInMaintenance() {
         return false;

@@ -374,6 +374,10 @@ final class Failover {
     ///
     /// @return whether the standby may be promoted
     private boolean store(Choice choice) {
+        if (record.base().isInUse() && cluster.hasLostLease()) {
+            // The next leader may have read the record already, and would not learn of this choice.
+            return false;
+        }
         FullRecord next = choice.record(names);
         if (next.base().primary() != record.base().primary()) {
             cluster.primaryChanges(record.base().version());

@@ -32,6 +32,11 @@ public record Leadership(ClusterSnapshot state) {
         return exists() && state.leader().orElseThrow().equals(state.local());
     }
 
+    /// Whether this node leads without a lease. Without leases, there are no terms either.
+    public boolean hasLostLease() {
+        return isLocal() && state.term() > 0 && state.leaseRemaining().isEmpty();
+    }
+
     /// Whether that node may carry out a failover now. A leader that was cut off or frozen may not.
     public boolean permitsFailoverBy(NodeId node) {
         return exists()

@@ -121,6 +121,11 @@ final class NodeCluster implements Cluster, Nodes {
         return mayFailOver(settings.cluster().localId());
     }
 
+    @Override
+    public boolean hasLostLease() {
+        return leadership().filter(Leadership::hasLostLease).isPresent();
+    }
+
     /// Whether that node may carry out a failover now. A leader that was cut off or frozen may not.
     boolean mayFailOver(NodeId who) {
         return leadership().filter(now -> now.permitsFailoverBy(who)).isPresent();

@@ -58,6 +58,11 @@ record SimNodeCluster(SimDaemon daemon) implements Cluster, EvidenceSource {
     }
 
     @Override
+    public boolean hasLostLease() {
+        return new Leadership(node().core.snapshot()).hasLostLease();
+    }
+
+    @Override
     public boolean hasDaemon(int backend) {
         return backend >= 0;
     }
