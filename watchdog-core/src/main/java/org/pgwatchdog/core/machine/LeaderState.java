@@ -80,6 +80,7 @@ final class LeaderState extends LocalState {
                 yield Next.stay();
             }
             case Signal.LeaseChanged _ -> {
+                concludeIfElectedAlone();
                 reviewVip();
                 yield Next.stay();
             }
@@ -166,6 +167,18 @@ final class LeaderState extends LocalState {
                         : cluster.commands()
                                 .agreed(from.id(), PeerMessageType.DECLARE_COORDINATOR, quota);
         ended.ifPresent(finished -> rules.signals().add(new Signal.CommandFinished(finished)));
+    }
+
+    /// Nobody can answer a declaration that went to nobody, and a lease from the witness store proves that no other node leads.
+    private void concludeIfElectedAlone() {
+        PeerMessageType declaration = PeerMessageType.DECLARE_COORDINATOR;
+        if (cluster.config().failover().promotesByRecord()
+                && cluster.witness().isOn()
+                && cluster.commands().wentToNobody(declaration)) {
+            cluster.commands()
+                    .conclude(declaration)
+                    .ifPresent(ended -> rules.signals().add(new Signal.CommandFinished(ended)));
+        }
     }
 
     private Next leave(RemoteNode node) {
