@@ -6,6 +6,8 @@ import java.util.List;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import org.pgwatchdog.core.cluster.PendingFailovers;
+import org.pgwatchdog.core.effect.Effect;
+import org.pgwatchdog.core.effect.NoticeCode;
 import org.pgwatchdog.core.event.Event;
 import org.pgwatchdog.core.message.FailoverOperation;
 import org.pgwatchdog.core.message.FailoverRequest;
@@ -23,6 +25,7 @@ final class DatabaseChecker {
     private static final int REQUESTS_KEPT = 4096;
 
     private final SimCluster cluster;
+    private final TreeMap<String, Long> begunAt = new TreeMap<>();
     private final List<Request> requests = new ArrayList<>();
     private final TreeMap<String, FailoverOperation> decided = new TreeMap<>();
     private final TreeSet<String> announced = new TreeSet<>();
@@ -107,6 +110,26 @@ final class DatabaseChecker {
         }
     }
 
+    /// A leader that has only the witness store announces a failover to nobody, so only its notice shows when it has begun.
+    void noteBeginning(Effect effect) {
+        if (effect instanceof Effect.Notice notice
+                && notice.code() == NoticeCode.FAILOVER_STARTED
+                && cluster.witnessStore.isOn()) {
+            begunAt.putIfAbsent(notice.text(), cluster.timeline.now());
+        }
+    }
+
+    /// The votes must have been sufficient when the failover began.
+    private Duration sinceBeginning(FailoverOperation operation) {
+        long now = cluster.timeline.now();
+        return Duration.ofNanos(
+                begunAt.entrySet().stream()
+                        .filter(notice -> notice.getKey().contains(operation.id().toString()))
+                        .mapToLong(notice -> now - notice.getValue())
+                        .max()
+                        .orElse(0));
+    }
+
     private void requireRules(NodeLife life, FailoverOperation operation) {
         WatchdogConfig.Failover rules = life.config.failover();
         if (!rules.whenQuorumExists() || operation.request().has(FailoverRequest.CONFIRMED)) {
@@ -120,10 +143,11 @@ final class DatabaseChecker {
             int needed =
                     ClusterPlan.majorityOf(known.memberRemoteCount() + 1, life.config.halfVotes());
             // The store's vote may be as old as that of a node.
-            if (cluster.witnessStore.hasBacked(life.host, PendingFailovers.DECISION_AGE_MAX)) {
+            if (cluster.witnessStore.hasBacked(
+                    life.host, PendingFailovers.DECISION_AGE_MAX.plus(sinceBeginning(operation)))) {
                 needed--;
             }
-            int there = votes(life, operation.request(), rules.allowMultipleRequests());
+            int there = votes(life, operation, rules.allowMultipleRequests());
             if (there < needed) {
                 throw failure(
                         life,
@@ -137,10 +161,11 @@ final class DatabaseChecker {
         }
     }
 
-    private int votes(NodeLife life, FailoverRequest request, boolean everyRequestCounts) {
+    private int votes(NodeLife life, FailoverOperation operation, boolean everyRequestCounts) {
+        FailoverRequest request = operation.request();
         Duration waited = cluster.plan.leased() ? PendingFailovers.DECISION_AGE_MAX : Duration.ZERO;
         Duration window = life.config.failover().voteLifetime().plus(waited).plus(TRANSPORT_MAX);
-        long since = cluster.timeline.now() - window.toNanos();
+        long since = cluster.timeline.now() - window.plus(sinceBeginning(operation)).toNanos();
         TreeSet<Integer> voters = new TreeSet<>();
         int count = 0;
         for (Request each : requests) {

@@ -352,6 +352,7 @@ final class NodeLife {
         if (over) {
             return;
         }
+        cluster.databaseChecker.noteBeginning(effect);
         switch (effect) {
             case Effect.Send(var to, var id, var message) -> {
                 requireStored(to, id, message);
