@@ -86,6 +86,18 @@ final class PrimaryGuardTest {
         assertThat(expiryOfNode2()).isEmpty();
     }
 
+    @Test
+    void theTimeWithoutALeaseDoesNotCountTowardTheWaitForTheRecord() {
+        SoloNode leader = leaderWithoutPrimary(false, true);
+        var standby = new GuardedDatabases(List.of(2), List.of(), List.of());
+        assertThat(allowedDuring(leader, 2, running(1, 4), standby)).isEmpty();
+
+        leader.pass(Duration.ofSeconds(11));
+
+        assertThat(allowedDuring(leader, 16, running(1, 4), standby)).as("SAFETY").isEmpty();
+        assertThat(allowedDuring(leader, 16, running(1, 4), standby)).contains(1);
+    }
+
     private void reportOfNode2(boolean limited) {
         var databases = new GuardedDatabases(List.of(2), List.of(), List.of(), limited);
         node.hear(
