@@ -401,8 +401,10 @@ public final class Lease {
             won("nodes " + voters);
         }
         for (LeaseQuestions.Question question : questions) {
-            if ((own || question.term < term)
-                    && cluster.isMajority(question.supporters.size() + 1)) {
+            // A lease must follow an election, because only that makes the leader forget the
+            // permits of its last lease.
+            boolean isWon = question.term == term ? own : question.term == electedTerm;
+            if (isWon && cluster.isMajority(question.supporters.size() + 1)) {
                 MonotonicTime from = cluster.rules().leaseStart(question.asked, cluster.now());
                 MonotonicTime until = from.plus(cluster.rules().held(question.length));
                 ends = ends.laterOf(until);

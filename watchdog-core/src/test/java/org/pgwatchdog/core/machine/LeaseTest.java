@@ -265,6 +265,27 @@ final class LeaseTest {
         return effects;
     }
 
+    /// Another node has led meanwhile. One follower votes before the leader's own vote is stored, and the other forces a further term.
+    @Test
+    void aVoteInATermThatWasNeverWonGivesNoLease() {
+        SoloNode node =
+                SoloNode.leaderOf(
+                                Configs.leased(0, 3, 9),
+                                List.of(followerIn(1, 1, 0), followerIn(2, 1, 0)))
+                        .keepingVotesWaiting();
+        node.pass(Duration.ofSeconds(3));
+
+        node.hearInfo(node.idOf(1, PeerMessageType.IAM_COORDINATOR), followerIn(1, 2, 2));
+        node.hearInfo(node.idOf(1, PeerMessageType.IAM_COORDINATOR), followerIn(1, 3, 0));
+        node.hearInfo(node.idOf(2, PeerMessageType.IAM_COORDINATOR), followerIn(2, 4, 2));
+
+        assertThat(node.snapshot().leaseRemaining()).as("SAFETY").isEmpty();
+    }
+
+    private static NodeInfo followerIn(int id, long term, int leader) {
+        return Configs.leasedInfo(id, WatchdogState.STANDBY, Configs.promised(term, leader));
+    }
+
     private static boolean isBeaconToNodeTwo(Effect effect) {
         return !sentTo(2, List.of(effect)).isEmpty() && sentTo(2, List.of(effect)).equals("M");
     }
