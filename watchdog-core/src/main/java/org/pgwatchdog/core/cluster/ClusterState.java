@@ -2,8 +2,11 @@ package org.pgwatchdog.core.cluster;
 
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.pgwatchdog.core.common.CoreNode;
@@ -16,6 +19,7 @@ import org.pgwatchdog.core.model.ClusterSnapshot;
 import org.pgwatchdog.core.model.Durations;
 import org.pgwatchdog.core.model.MembershipStatus;
 import org.pgwatchdog.core.model.MonotonicTime;
+import org.pgwatchdog.core.model.NodeAddress;
 import org.pgwatchdog.core.model.NodeId;
 import org.pgwatchdog.core.model.PoolConfig;
 import org.pgwatchdog.core.model.PoolRole;
@@ -34,6 +38,11 @@ public final class ClusterState implements CoreNode {
     private final Outbox out = new Outbox();
     private final LocalNode local = new LocalNode();
     private final List<RemoteNode> remotes = new ArrayList<>();
+
+    /// The nodes that were removed. A promise or a queued signal can still refer to one.
+    private final TreeMap<NodeId, RemoteNode> departed = new TreeMap<>();
+
+    private final Electorate electorate;
 
     /// An immutable list that is replaced on each change, because it is read far more often than it changes.
     private List<NodeId> standbys = List.of();
@@ -69,6 +78,7 @@ public final class ClusterState implements CoreNode {
         this.rules = rules;
         this.voteLifetime = config.failover().voteLifetime();
         config.remotes().forEach(address -> remotes.add(new RemoteNode(address)));
+        electorate = new Electorate(this);
         sender = new PeerSender(this, firstCommandId);
         escalation = new Escalation(this);
         consensus = new FailoverConsensus(this);
@@ -147,7 +157,38 @@ public final class ClusterState implements CoreNode {
                 return node;
             }
         }
-        throw new IllegalArgumentException("node " + id + " is not a configured remote node");
+        RemoteNode former = departed.get(id);
+        if (former == null) {
+            throw new IllegalArgumentException("node " + id + " is not a configured remote node");
+        }
+        return former;
+    }
+
+    /// Whether this node belongs to the cluster, with or without a vote.
+    public boolean isMember(NodeId id) {
+        for (RemoteNode node : remotes) {
+            if (node.id().equals(id)) {
+                return true;
+            }
+        }
+        return id.equals(localId());
+    }
+
+    /// Replaces the other nodes, and keeps what is known about those that remain.
+    void setRemotes(List<NodeAddress> members) {
+        remotes.forEach(node -> departed.put(node.id(), node));
+        remotes.clear();
+        for (NodeAddress address : members) {
+            if (!address.id().equals(localId())) {
+                remotes.add(
+                        Objects.requireNonNullElseGet(
+                                departed.remove(address.id()), () -> new RemoteNode(address)));
+            }
+        }
+    }
+
+    public Electorate electorate() {
+        return electorate;
     }
 
     public Optional<RemoteNode> findRemote(int id) {
@@ -160,7 +201,12 @@ public final class ClusterState implements CoreNode {
 
     /// Whether all active nodes run pgwatchdog.
     public boolean isAmongPgwatchdogs() {
-        return activeRemotes().stream().allMatch(RemoteNode::runsPgwatchdog);
+        for (RemoteNode node : remotes) {
+            if (node.isActive() && !node.runsPgwatchdog()) {
+                return false;
+            }
+        }
+        return true;
     }
 
     public PendingCommands commands() {
@@ -287,9 +333,9 @@ public final class ClusterState implements CoreNode {
 
     /// Nodes that count for the quorum, this one included.
     public int members() {
-        int count = 1;
+        int count = electorate.votes(localId()) ? 1 : 0;
         for (RemoteNode node : remotes) {
-            if (node.membership() == MembershipStatus.MEMBER) {
+            if (node.membership() == MembershipStatus.MEMBER && electorate.votes(node.id())) {
                 count++;
             }
         }
@@ -302,14 +348,30 @@ public final class ClusterState implements CoreNode {
     }
 
     /// Whether so many members, this node included, are a majority.
-    public boolean isMajority(int supporters) {
+    boolean isMajority(int supporters) {
         return rules.isMajority(votingMembers(), supporters, config.halfVotes());
+    }
+
+    /// Whether these other nodes are a majority together with this one.
+    boolean isMajorityWith(Collection<NodeId> others) {
+        return isMajority(others, true, false);
+    }
+
+    /// The same with or without the support of this node and of the witness store.
+    public boolean isMajority(Collection<NodeId> others, boolean withLocal, boolean withWitness) {
+        return electorate.isStored()
+                ? electorate.isMajority(
+                        id -> id.equals(localId()) ? withLocal : others.contains(id))
+                : isMajority(others.size() + (withLocal ? 1 : 0) + (withWitness ? 1 : 0));
     }
 
     /// Computes and records the quorum.
     public QuorumStatus computeQuorum() {
         int followers = standbys.size() + (witness.supports() ? 1 : 0);
         QuorumStatus status = rules.quorum(votingMembers(), followers, config.halfVotes());
+        if (electorate.isStored()) {
+            status = isMajorityWith(standbys) ? QuorumStatus.EXIST : QuorumStatus.ABSENT;
+        }
         local.quorum(status);
         return status;
     }
@@ -328,7 +390,8 @@ public final class ClusterState implements CoreNode {
     }
 
     public int votesRequired() {
-        return QuorumPolicy.votesRequired(votingMembers(), config.halfVotes());
+        return QuorumPolicy.votesRequired(
+                votingMembers(), config.halfVotes() && !electorate.isStored());
     }
 
     public Duration voteLifetime() {
@@ -409,6 +472,7 @@ public final class ClusterState implements CoreNode {
     /// while another node should lead.
     public int priority() {
         if (local.isResigning()
+                || !electorate.mayLead(localId())
                 || local.standsBack(now())
                 || !hasPoolOrNeedsNone()
                 || !local.isOutsideReached()) {
@@ -453,7 +517,10 @@ public final class ClusterState implements CoreNode {
 
     /// Whether this node may stand for leader at all.
     public boolean mayLead() {
-        return config.mayLead() && hasPoolOrNeedsNone() && local.isOutsideReached();
+        return config.mayLead()
+                && electorate.mayLead(localId())
+                && hasPoolOrNeedsNone()
+                && local.isOutsideReached();
     }
 
     /// Whether this node may lead although its Pgpool-II is down. It then ranks last, and does not assign the virtual IP. A

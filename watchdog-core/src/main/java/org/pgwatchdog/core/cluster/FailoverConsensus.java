@@ -85,6 +85,10 @@ public final class FailoverConsensus {
         if (!cluster.computeQuorum().permitsEscalation()) {
             return new Decision(FailoverResult.NO_QUORUM, request, "there is no quorum");
         }
+        if (!cluster.electorate().votes(voter)) {
+            return new Decision(
+                    FailoverResult.BUILDING_CONSENSUS, request, "node " + voter + " has no vote");
+        }
         if (!rules.requireConsensus()) {
             return proceed(request, "failover_require_consensus is off");
         }

@@ -76,7 +76,10 @@ final class InheritedPermits {
         longest = cluster.rules().inheritedPermit(longest);
         longestNanos = longest.toNanos();
         reports.clear();
-        MonotonicTime restarted = cluster.local().startedAt().plus(longest);
+        // The voters that supported an earlier leader may have left with the last change of the
+        // members.
+        MonotonicTime restarted =
+                cluster.local().startedAt().laterOf(cluster.electorate().changedAt()).plus(longest);
         reports.put(cluster.localId(), othersUntil.laterOf(supportedUntil).laterOf(restarted));
         return cluster.now().plus(longest);
     }
@@ -99,9 +102,18 @@ final class InheritedPermits {
                 cluster.now().plus(cluster.rules().reportedPermit(rest)),
                 MonotonicTime::earlierOf);
         // Half of the nodes are not enough, even with half votes or a witness store.
-        return reports.size() * 2 > cluster.config().nodes().size()
+        boolean enough =
+                cluster.electorate().isStored()
+                        ? cluster.electorate().isMajority(reports::containsKey)
+                        : reports.size() * 2 > cluster.config().nodes().size();
+        return enough
                 ? reports.values().stream().reduce(MonotonicTime.ZERO, MonotonicTime::laterOf)
                 : MonotonicTime.NEVER;
+    }
+
+    /// Ends the collection, so that the full time applies.
+    void forgetReports() {
+        reports.clear();
     }
 
     /// Only after its promise to this leader does a node refuse further promises to the earlier ones.

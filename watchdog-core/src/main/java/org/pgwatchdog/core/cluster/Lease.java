@@ -379,7 +379,7 @@ public final class Lease {
         return node.state() == WatchdogState.STANDBY && cluster.standbys().contains(node.id());
     }
 
-    /// Claims a new term, because a follower cannot give a promise in the current one. Promises that others have
+    /// Claims a new term, because the members have changed, or because a follower cannot give a promise in the current one. Promises that others have
     /// given in the old term stay valid.
     void outvoted() {
         long next = cluster.voter().stand();
@@ -393,18 +393,20 @@ public final class Lease {
 
     /// Counts the replies again after a new reply, the storing of the local vote, or a change of members.
     public void recount() {
-        if (!isOn() || term == 0) {
+        if (!isOn() || term == 0 || !cluster.electorate().mayClaim(term)) {
             return;
         }
         boolean own = cluster.voter().hasOwnVote(term);
-        if (electedTerm != term && own && cluster.isMajority(voters.size() + 1)) {
+        if (electedTerm != term && own && cluster.isMajorityWith(voters)) {
             won("nodes " + voters);
         }
         for (LeaseQuestions.Question question : questions) {
             // A lease must follow an election, because only that makes the leader forget the
             // permits of its last lease.
             boolean isWon = question.term == term ? own : question.term == electedTerm;
-            if (isWon && cluster.isMajority(question.supporters.size() + 1)) {
+            if (isWon
+                    && cluster.electorate().mayClaim(question.term)
+                    && cluster.isMajorityWith(question.supporters)) {
                 MonotonicTime from = cluster.rules().leaseStart(question.asked, cluster.now());
                 MonotonicTime until = from.plus(cluster.rules().held(question.length));
                 ends = ends.laterOf(until);
@@ -496,6 +498,8 @@ public final class Lease {
         }
         if (term == 0) {
             claim(cluster.voter().stand());
+        } else if (!cluster.electorate().mayClaim(term)) {
+            outvoted();
         }
         adapt();
         if (nextBeacon.isNever() && cluster.leadsLocally()) {

@@ -130,6 +130,9 @@ public final class PeerLiveness {
     /// with a good-bye. Then nobody is left to answer, and an election need not wait. A node that was away itself, or has
     /// just started, does wait: the other may lead.
     public boolean isLeftAlone() {
+        if (cluster.electorate().isStored()) {
+            return cluster.remotes().isEmpty() && cluster.mayLead();
+        }
         if (cluster.remotes().size() != 1 || !cluster.lease().isOn() || !cluster.mayLead()) {
             return false;
         }

@@ -167,12 +167,18 @@ public final class PrimaryGuard {
     /// For example, with only two voting nodes, the host of B cannot promote B on its own, so the permit for the
     /// primary A never expires. With a third node on the host of C, the other two nodes form a majority, so the permit
     /// for A must expire.
+    ///
+    /// With stored members, every permit expires, because the voters can change without this node.
     private boolean isIndispensable() {
-        return !cluster.isMajority(cluster.votingMembers() - 1);
+        return !cluster.electorate().isStored() && !cluster.isMajority(cluster.votingMembers() - 1);
     }
 
     /// Renews the permit of the leader's own backends, which lasts as long as its lease. Called in each step.
     public void tick() {
+        if (cluster.electorate().isJoint() || !cluster.electorate().votes(cluster.localId())) {
+            // A claim of the primary address counts each report as one vote of a simple majority.
+            forgetExpiries();
+        }
         if (guarded.isEmpty()) {
             return;
         }

@@ -22,9 +22,7 @@ final class Snapshots {
                 cluster.leader(),
                 term(cluster),
                 quorum(cluster, leaderStanding),
-                leads
-                        ? cluster.standbys().size()
-                        : leaderStanding.map(Standing::standbyCount).orElse(0),
+                leads ? cluster.standbys().size() : standbysOfLeader(cluster, leaderStanding),
                 cluster.members() - 1,
                 cluster.votesRequired(),
                 cluster.escalation().isEscalated(),
@@ -35,6 +33,14 @@ final class Snapshots {
                 cluster.lease().remaining(now),
                 Optional.empty(),
                 cluster.witness().standing());
+    }
+
+    /// The leader's last report can count a node that has been removed since.
+    private static int standbysOfLeader(ClusterState cluster, Optional<Standing> leaderStanding) {
+        int reported = leaderStanding.map(Standing::standbyCount).orElse(0);
+        return cluster.config().failover().promotesByRecord()
+                ? Math.min(reported, cluster.remotes().size())
+                : reported;
     }
 
     private static long term(ClusterState cluster) {

@@ -229,7 +229,12 @@ public final class Voter {
     ///
     /// @return the term, or 0 if a promise forbids it
     public long stand() {
-        return standIn(cluster.rules().nextTerm(known(), record.term()));
+        return standIn(nextTerm());
+    }
+
+    private long nextTerm() {
+        return cluster.rules()
+                .nextTerm(Math.max(known(), cluster.electorate().baseTerm()), record.term());
     }
 
     /// Votes for the local node in the term in which its predecessor has voted for it.
@@ -238,6 +243,7 @@ public final class Voter {
     public long standIn(long term) {
         boolean may =
                 isOn()
+                        && cluster.electorate().mayClaim(term)
                         && !isBoundAgainst(cluster.localId())
                         && cluster.rules().mayVote(record, term, cluster.localId());
         if (!may) {
@@ -264,7 +270,7 @@ public final class Voter {
         if (!isOn() || isBoundAgainst(successor)) {
             return 0;
         }
-        long term = cluster.rules().nextTerm(known(), record.term());
+        long term = nextTerm();
         known = term;
         // The record need not mention the VIP that this node may keep for the successor: it is
         // dropped before a later run of this node sends anything.
@@ -526,7 +532,10 @@ public final class Voter {
                         record.votedFor(),
                         record.promisedTo(),
                         other.isPresent() ? record.promise() : Duration.ZERO,
-                        other.map(cluster::remote).filter(Voter::addressMayLinger).isPresent());
+                        other.filter(id ->
+                                        !cluster.isMember(id)
+                                                || addressMayLinger(cluster.remote(id)))
+                                .isPresent());
         store();
     }
 

@@ -70,6 +70,7 @@ public final class Witness {
     /// Whether the cluster has a witness store.
     public boolean isOn() {
         return cluster.config().membership().witnessStore()
+                && !cluster.electorate().isStored()
                 && cluster.remotes().size() == 1
                 && cluster.lease().isOn();
     }

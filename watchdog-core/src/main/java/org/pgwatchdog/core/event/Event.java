@@ -12,6 +12,7 @@ import org.pgwatchdog.core.message.RecoveryPhase;
 import org.pgwatchdog.core.model.BackendStatuses;
 import org.pgwatchdog.core.model.DatabaseEventId;
 import org.pgwatchdog.core.model.LifecheckStatus;
+import org.pgwatchdog.core.model.NodeAddress;
 import org.pgwatchdog.core.model.NodeId;
 import org.pgwatchdog.core.model.VoteRecord;
 import org.pgwatchdog.core.model.WatchdogConfig;
@@ -96,6 +97,31 @@ public sealed interface Event {
     /// The cluster record was read in this term, and shows that a server of this host has every acknowledged commit. The leader may
     /// then act alone, even if the witness store marks the other node as ahead.
     record CommitsAreLocal(long term) implements Event {}
+
+    /// The members that a majority has stored. They replace the configured nodes. Only for pgwatchdog's own modules.
+    ///
+    /// @param generation increases with each change; an earlier one is ignored
+    /// @param formerVoters differ from `voters` while the voters change, and a majority of each must then agree
+    record MembersChanged(
+            long generation,
+            List<NodeAddress> members,
+            List<NodeId> voters,
+            List<NodeId> formerVoters)
+            implements Event {
+        /// The number of terms in each generation.
+        public static final long TERMS = 1_000_000_000;
+
+        public MembersChanged {
+            members = List.copyOf(members);
+            voters = List.copyOf(voters);
+            formerVoters = List.copyOf(formerVoters);
+        }
+
+        /// The generation whose voters elect the leader of this term.
+        public static long generationOf(long term) {
+            return term / TERMS;
+        }
+    }
 
     /// The primary that this version of the cluster record names.
     ///

@@ -173,6 +173,7 @@ final class LegacyMachine {
                     Event.AddressMayOverlap _,
                     Event.PrimaryHostPreferred _,
                     Event.CommitsAreLocal _,
+                    Event.MembersChanged _,
                     Event.PrimaryRecorded _,
                     Event.ShutdownProgressed _,
                     Event.VipReadinessReported _ -> {}

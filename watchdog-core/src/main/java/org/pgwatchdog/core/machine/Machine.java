@@ -66,7 +66,9 @@ public final class Machine {
             throw new IllegalStateException(event + " before the start");
         }
         wakeUp();
-        intake.accept(event);
+        if (!MemberIntake.consumes(event, cluster, intake)) {
+            intake.accept(event);
+        }
         drain();
         keepHouse();
         deadline = earliestDeadline();

@@ -59,20 +59,21 @@ final class StatusAcks {
     /// Whether the nodes that have answered are a majority together with this one. After `patience` it is enough if
     /// all that can answer have done so.
     boolean isEnough(MonotonicTime patience) {
-        int supporters = 1 + cluster.standbys().size() - silent().size();
+
         boolean all =
                 cluster.now().hasReached(patience)
                         && silent().stream()
                                 .map(cluster::remote)
                                 .noneMatch(cluster.pendingFailovers()::exchangesVersionsWith);
-        return all || isMajority(supporters);
+        return all
+                || isMajority(cluster.standbys().stream().filter(heard::contains).toList(), true);
     }
 
     /// Whether a majority still has a backend status from before.
     ///
     /// @param here whether this node has one
     boolean isRemembered(boolean here) {
-        return isMajority(heard.size() - ignorant.size() + (here ? 1 : 0));
+        return isMajority(heard.stream().filter(node -> !ignorant.contains(node)).toList(), here);
     }
 
     /// Whether all active nodes that can answer have done so.
@@ -82,7 +83,7 @@ final class StatusAcks {
                 .allMatch(node -> heard.contains(node.id()));
     }
 
-    private boolean isMajority(int supporters) {
-        return cluster.isMajority(supporters + (cluster.witness().vouches() ? 1 : 0));
+    private boolean isMajority(List<NodeId> others, boolean withLocal) {
+        return cluster.isMajority(others, withLocal, cluster.witness().vouches());
     }
 }
