@@ -125,3 +125,4 @@ nav:
           - development/adr/0012-a-third-vote-in-a-store.md
           - development/adr/0013-a-record-of-the-synchronous-standbys.md
           - development/adr/0014-verified-promotions.md
+          - development/adr/0015-stored-members.md

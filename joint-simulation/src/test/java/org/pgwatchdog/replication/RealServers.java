@@ -53,7 +53,7 @@ public final class RealServers implements ComparedServers, AutoCloseable {
         for (int id = 0; id < 3; id++) {
             sessions.add(
                     new SqlSession(
-                            trio.plan(),
+                            trio::plan,
                             trio.plan().member(id),
                             Optional.of(trio.server(id)),
                             _ -> ""));

@@ -3,7 +3,6 @@ package org.pgwatchdog.replication;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
@@ -32,7 +31,7 @@ final class BlockedPort {
 
     private final ClusterServers databases;
     private final int primary;
-    private final List<Integer> others;
+    private List<Integer> others = List.of();
 
     /// The latest answer of each node in this incident. On a busy host a single answer can be late.
     private final Map<Integer, Reply> answers = new TreeMap<>();
@@ -42,14 +41,16 @@ final class BlockedPort {
     /// When this has expired, the next loss of the standbys is a new incident.
     private TimeLimit incident = new TimeLimit(Duration.ZERO);
 
-    BlockedPort(ClusterServers databases, int primary, Set<Integer> backends) {
+    BlockedPort(ClusterServers databases, int primary) {
         this.databases = databases;
         this.primary = primary;
-        this.others = backends.stream().filter(id -> id != primary).toList();
     }
 
     /// Whether a failover is to be expected, for which the primary should keep its synchronous standbys. Blocks.
     boolean expectsFailover(Supplier<ClusterView> view) {
+        others =
+                databases.roster().members().voters().stream().filter(id -> id != primary).toList();
+        answers.keySet().retainAll(others);
         if (incident.spent()) {
             answers.clear();
             patience = new TimeLimit(PATIENCE);

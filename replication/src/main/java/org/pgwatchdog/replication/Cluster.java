@@ -6,6 +6,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.pgwatchdog.replication.epoch.FullCopy;
 import org.pgwatchdog.replication.epoch.Terms;
+import org.pgwatchdog.replication.member.MemberNode;
 import org.pgwatchdog.replication.rules.ClusterView;
 import org.pgwatchdog.replication.rules.RecordCopy;
 
@@ -142,6 +143,12 @@ public interface Cluster {
     /// All nodes and the witness store, whether they can be reached or not, always in the same order.
     default List<RecordMember> recordMembers() {
         return List.of();
+    }
+
+    /// The node's part in a change of the members; empty if they cannot change. Only for pgwatchdog's own modules.
+    @SuppressWarnings("exports")
+    default Optional<MemberNode> memberNode() {
+        return Optional.empty();
     }
 
     /// This node's copy of the cluster record. Returns at once.

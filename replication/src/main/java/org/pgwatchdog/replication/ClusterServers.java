@@ -11,6 +11,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.IntPredicate;
@@ -22,7 +23,10 @@ import org.pgwatchdog.command.time.TimeLimit;
 import org.pgwatchdog.command.time.Waits;
 import org.pgwatchdog.database.control.ServerControl;
 import org.pgwatchdog.replication.epoch.Terms;
+import org.pgwatchdog.replication.member.Acceptors;
+import org.pgwatchdog.replication.member.MemberNode;
 import org.pgwatchdog.replication.member.RecordStore;
+import org.pgwatchdog.replication.membership.Members;
 import org.pgwatchdog.replication.observation.CommitProbe;
 import org.pgwatchdog.replication.planned.HostShutdown;
 import org.pgwatchdog.replication.rules.ClusterRecord;
@@ -47,17 +51,17 @@ final class ClusterServers implements AutoCloseable {
     /// How much longer than for another node's reply this node waits for its own database.
     private static final Duration DISK_GRACE = Duration.ofSeconds(10);
 
-    private final ReplicationPlan plan;
-    private final FailoverLimits limits;
+    private final Roster roster;
+    private final Optional<MemberExchange> exchange;
     private final Cluster cluster;
     private final Connector connector;
-    private final Map<Integer, ManagedServer> direct = new TreeMap<>();
-    private final Map<Integer, StandbySupervisor> supervisors = new TreeMap<>();
+    private final Map<Integer, ManagedServer> direct = new ConcurrentSkipListMap<>();
+    private final Map<Integer, StandbySupervisor> supervisors = new ConcurrentSkipListMap<>();
     private final Map<Integer, SynchronousKeeper> synchronousKeepers = new TreeMap<>();
     private final Map<Integer, CommitProbe> commitProbes = new TreeMap<>();
     private final RepeatedFailovers repeatedFailovers;
     private final RecordStore records;
-    private final LongRequests longRequests;
+
     private final SlotKeepers slots;
     private final Map<Integer, Seen> seen = new ConcurrentHashMap<>();
 
@@ -74,46 +78,85 @@ final class ClusterServers implements AutoCloseable {
 
     /// @param servers the databases of this host, by their numbers
     ClusterServers(
-            ReplicationPlan plan,
-            FailoverLimits limits,
+            Roster roster,
             Map<Integer, ? extends ServerControl> servers,
             Connector connector,
             Cluster cluster) {
         this.connector = connector;
-        this.plan = plan;
-        this.limits = limits;
+        this.roster = roster;
         this.cluster = cluster;
-        this.longRequests = new LongRequests(plan.backends(), this::look);
-        this.repeatedFailovers = new RepeatedFailovers(plan, this);
+        this.exchange = cluster.memberNode().map(node -> new MemberExchange(this, cluster, node));
+        cluster.memberNode()
+                .map(MemberNode::installed)
+                .filter(Members::isStored)
+                .ifPresent(roster::use);
+        this.repeatedFailovers = new RepeatedFailovers(this);
         this.records =
                 new RecordStore(
-                        cluster::recordMembers, cluster::localFullRecord, limits.synchronous());
-        for (ReplicationPlan.Member member : plan.members()) {
-            int id = member.backend();
-            ManagedServer database =
-                    new ManagedServer(
-                            plan, limits, member, Optional.ofNullable(servers.get(id)), connector);
-            direct.put(id, database);
-            database.local()
-                    .ifPresent(_ -> commitProbes.put(id, new CommitProbe(database.session())));
-            database.local()
-                    .map(server ->
-                            new SynchronousKeeper(
-                                    database, server, this, cluster, limits, plan.names()))
-                    .ifPresent(keeper -> synchronousKeepers.put(id, keeper));
-            supervisors.put(
-                    id,
-                    new StandbySupervisor(
-                            plan,
-                            limits,
-                            database,
-                            this,
-                            cluster,
-                            () ->
-                                    servers.containsKey(id)
-                                            || (!cluster.hasDaemon(id) && cluster.leads())));
+                        this::acceptors,
+                        cluster::localFullRecord,
+                        roster.limits().synchronous(),
+                        stored -> exchange.ifPresent(one -> one.learn(stored)));
+        roster.plan()
+                .members()
+                .forEach(member -> add(member, Optional.ofNullable(servers.get(member.backend()))));
+        this.slots = new SlotKeepers(this, cluster);
+    }
+
+    private void add(ReplicationPlan.Member member, Optional<ServerControl> local) {
+        int id = member.backend();
+        var database = new ManagedServer(roster, member, local, connector);
+        local.ifPresent(server -> {
+            commitProbes.put(id, new CommitProbe(database.session()));
+            synchronousKeepers.put(id, new SynchronousKeeper(database, server, this, cluster));
+        });
+        supervisors.put(
+                id,
+                new StandbySupervisor(
+                        database,
+                        this,
+                        cluster,
+                        () -> local.isPresent() || (!cluster.hasDaemon(id) && cluster.leads())));
+        direct.put(id, database);
+    }
+
+    /// Changes to other members. Each of them has a node, so the supervisors of new ones need not run here.
+    void use(Members members) {
+        members.all().stream()
+                .filter(one -> !direct.containsKey(one.id()))
+                .forEach(one -> add(Roster.serverOf(one), Optional.empty()));
+        roster.use(members);
+        for (int id : List.copyOf(direct.keySet())) {
+            if (!members.has(id) && !isHere(id)) {
+                Optional.ofNullable(supervisors.remove(id)).ifPresent(StandbySupervisor::close);
+                Optional.ofNullable(direct.remove(id)).ifPresent(ManagedServer::close);
+            }
         }
-        this.slots = new SlotKeepers(plan, this, cluster);
+        slots.followRoster();
+        hurry();
+    }
+
+    private Acceptors acceptors() {
+        return cluster.memberNode()
+                .map(node -> new Acceptors(node.acceptors(), node.installed()))
+                .orElseGet(() -> Acceptors.configured(cluster.recordMembers()));
+    }
+
+    private LongRequests longRequests() {
+        return new LongRequests(direct.keySet(), this::look);
+    }
+
+    Roster roster() {
+        return roster;
+    }
+
+    ReplicationPlan plan() {
+        return roster.plan();
+    }
+
+    /// Empty if the members cannot change.
+    Optional<MemberExchange> exchange() {
+        return exchange;
     }
 
     /// Begins to keep these of them.
@@ -132,11 +175,11 @@ final class ClusterServers implements AutoCloseable {
 
     /// The `application_name` of each backend.
     Map<Integer, String> names() {
-        return plan.names();
+        return plan().names();
     }
 
     FailoverLimits limits() {
-        return limits;
+        return roster.limits();
     }
 
     Connector connector() {
@@ -174,7 +217,7 @@ final class ClusterServers implements AutoCloseable {
                                         record,
                                         server,
                                         server.has(Details.Flag.MAINTENANCE),
-                                        plan.names())
+                                        names())
                                 : record;
         if (!review.apply(earlier).equals(earlier) && records.update(review)) {
             cluster.tell(
@@ -218,11 +261,7 @@ final class ClusterServers implements AutoCloseable {
     Forecast forecast(Collection<Report> reports, boolean hostLost) {
         Forecast forecast =
                 Rehearsal.forecast(
-                        plan.names(),
-                        limits,
-                        cluster.view(),
-                        reports,
-                        records.localForOlderReports());
+                        names(), limits(), cluster.view(), reports, records.localForOlderReports());
         if (cluster.isInMaintenance()) {
             return forecast.blockedBy(MaintenanceMode.OBSTACLE);
         }
@@ -242,7 +281,7 @@ final class ClusterServers implements AutoCloseable {
         Reply reply =
                 isHere(order.backend())
                         ? carryOutHere(order, terms)
-                        : longRequests
+                        : longRequests()
                                 .send(order, () -> cluster.send(order, terms))
                                 .map(this::withPriority)
                                 .orElseGet(() -> sendBySql(order, terms));
@@ -278,7 +317,7 @@ final class ClusterServers implements AutoCloseable {
 
     /// Calls [Cluster#send], and waits for a long request while it makes progress.
     Optional<Reply> sendToNode(Order order) {
-        return longRequests.send(order, () -> cluster.send(order));
+        return longRequests().send(order, () -> cluster.send(order));
     }
 
     /// Sends a request to the node on a backend's host. The reply contains no report about the server.
@@ -325,7 +364,7 @@ final class ClusterServers implements AutoCloseable {
     }
 
     private Reply withPriority(Reply reply) {
-        return reply.with(Fitness.withPriority(reply.report(), limits));
+        return reply.with(Fitness.withPriority(reply.report(), limits()));
     }
 
     /// Carries out an order without another node. A disk of this host that hangs fails the order, and does not block the
@@ -344,7 +383,7 @@ final class ClusterServers implements AutoCloseable {
                 Task.start(
                         "order-" + order.kind() + "-" + backend,
                         () -> carryOutOnThisThread(order, terms));
-        return longRequests
+        return longRequests()
                 .await(order, task, order.kind().limit().plus(DISK_GRACE))
                 .orElseGet(() ->
                         Reply.failed(

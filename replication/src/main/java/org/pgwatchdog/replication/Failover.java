@@ -25,7 +25,6 @@ import org.pgwatchdog.replication.report.WalEnd;
 import org.pgwatchdog.replication.rules.ClusterRecord;
 import org.pgwatchdog.replication.rules.ClusterView;
 import org.pgwatchdog.replication.rules.Details;
-import org.pgwatchdog.replication.rules.FailoverLimits;
 import org.pgwatchdog.replication.rules.Report;
 import org.pgwatchdog.replication.rules.Succession;
 import org.pgwatchdog.replication.step.Polling;
@@ -52,6 +51,7 @@ final class Failover {
     private final Succession.Wish wish;
     private final Succession succession;
     private final Map<Integer, String> names;
+    private final long generation;
     private final boolean mayAttach;
     private final PromotionLog log;
     private final List<String> notes = new ArrayList<>();
@@ -78,8 +78,6 @@ final class Failover {
     /// @param mayAttach whether backends may be attached; false inside the cluster's own failover, because an attach
     ///     request would be queued behind that failover
     Failover(
-            ReplicationPlan plan,
-            FailoverLimits limits,
             ClusterServers databases,
             Cluster cluster,
             FailoverTurns turns,
@@ -89,8 +87,10 @@ final class Failover {
         this.databases = databases;
         this.cluster = cluster;
         this.wish = wish;
-        this.succession = new Succession(plan.names(), wish, limits);
-        this.names = plan.names();
+        Roster.Version roster = databases.roster().current();
+        this.generation = roster.members().generation();
+        this.names = roster.plan().names();
+        this.succession = new Succession(names, wish, roster.limits());
         this.mayAttach = mayAttach;
         this.log = new PromotionLog(wish, cluster::recordEvent, cluster::recordPromotion);
         if (!cluster.hasDaemon(wish.lost())) {
@@ -128,6 +128,11 @@ final class Failover {
         List<Report> initial = List.copyOf(reports.values());
         Set<Class<?>> taken = new HashSet<>();
         while (cluster.mayFailOver()) {
+            if (hasOtherMembers()) {
+                overtaken = true;
+                return Reply.failed(
+                        -1, "no standby was promoted: the members of the cluster have changed");
+            }
             Duration elapsed = Polling.since(begun);
             ClusterView view = cluster.view();
             Succession.Step step = succession.next(elapsed, view, reports.values());
@@ -162,6 +167,12 @@ final class Failover {
         return Reply.failed(-1, "no standby was promoted: this node is not the leader");
     }
 
+    /// The record can rely on a standby of which this failover does not know.
+    private boolean hasOtherMembers() {
+        return generation != databases.roster().members().generation()
+                || (!record.base().isUnknown() && generation != record.members().generation());
+    }
+
     /// Whether the last [#run] has ended only because a server is still replaying WAL or being promoted, and makes progress.
     boolean onlyNeedsTime() {
         return onlyNeedsTime;
@@ -171,7 +182,7 @@ final class Failover {
         return mayAttach;
     }
 
-    /// Whether the cluster's own failover has run in the middle of this one, which must not be continued then.
+    /// Whether the cluster's own failover has run in the middle of this one, or the members have changed. It must not be continued then.
     boolean isOvertaken() {
         return overtaken;
     }

@@ -22,7 +22,6 @@ import org.pgwatchdog.replication.report.Measurements;
 import org.pgwatchdog.replication.report.ReplayTime;
 import org.pgwatchdog.replication.rules.Confirmations;
 import org.pgwatchdog.replication.rules.Details.Flag;
-import org.pgwatchdog.replication.rules.FailoverLimits;
 import org.pgwatchdog.replication.rules.LogicalSlots;
 import org.pgwatchdog.replication.rules.Report;
 import org.pgwatchdog.replication.rules.Slots;
@@ -54,7 +53,7 @@ final class ManagedServer implements AutoCloseable {
     /// If its host has not shut down after this time, the database returns to service.
     private static final Duration LEAVING_MAX = Duration.ofMinutes(5);
 
-    private final ReplicationPlan plan;
+    private final Roster roster;
     private final ReplicationPlan.Member member;
     private final Optional<ServerControl> local;
     private final Connector connector;
@@ -85,18 +84,17 @@ final class ManagedServer implements AutoCloseable {
     }
 
     ManagedServer(
-            ReplicationPlan plan,
-            FailoverLimits limits,
+            Roster roster,
             ReplicationPlan.Member member,
             Optional<ServerControl> local,
             Connector connector) {
-        this.plan = plan;
+        this.roster = roster;
         this.member = member;
         this.local = local;
         this.connector = connector;
         this.session = connector.open(member, this::managedConninfo);
         this.examination = new StatusCollector(session, local);
-        this.promoter = new Promoter(plan, limits, this);
+        this.promoter = new Promoter(roster, this);
         this.replay = new ReplayMonitor(installed());
         this.promotion = new PromotionNote(local);
         this.receiver = new WalReceiverProcess(session, local);
@@ -143,8 +141,8 @@ final class ManagedServer implements AutoCloseable {
 
     /// From PostgreSQL 17 on, a standby needs a database name in `primary_conninfo` to synchronize failover slots.
     Upstream upstream(int source, String slot) throws StepFailure {
-        Upstream plain = plan.upstream(member, plan.member(source), slot);
-        return hasFailoverSlots() && !plan.options().contains("dbname")
+        Upstream plain = roster.plan().upstream(member, roster.plan().member(source), slot);
+        return hasFailoverSlots() && !roster.plan().options().contains("dbname")
                 ? new Upstream(
                         plain.conninfo() + " dbname=" + ReplicationPlan.DATABASE,
                         slot,
@@ -283,7 +281,8 @@ final class ManagedServer implements AutoCloseable {
                     String failure =
                             local.isPresent()
                                     ? connector.tryPort(
-                                            plan.member(order.other()), BlockedPort.CONNECT)
+                                            roster.plan().member(order.other()),
+                                            BlockedPort.CONNECT)
                                     : "";
                     return new Reply(Trouble.NONE, failure, report(), WalHistory.NONE, 0, false);
                 }
@@ -296,7 +295,7 @@ final class ManagedServer implements AutoCloseable {
                                     new UnloggedData(sqlSession()::sqlIn).describe())
                             .with(report());
                 }
-                case ADMIT -> admit(plan.member(order.other()).backend());
+                case ADMIT -> admit(roster.plan().member(order.other()).backend());
                 case DROP_SLOT -> slots().drop(order.slot());
                 case DEMOTE -> change(this::demote);
                 case CUT_OFF ->

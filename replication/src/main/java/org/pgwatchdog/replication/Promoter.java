@@ -12,7 +12,6 @@ import org.pgwatchdog.replication.epoch.Terms;
 import org.pgwatchdog.replication.report.Replay;
 import org.pgwatchdog.replication.report.WalEnd;
 import org.pgwatchdog.replication.rules.Details.Flag;
-import org.pgwatchdog.replication.rules.FailoverLimits;
 import org.pgwatchdog.replication.rules.Report;
 import org.pgwatchdog.replication.rules.Slots;
 import org.pgwatchdog.replication.session.ServerSession;
@@ -38,8 +37,8 @@ final class Promoter {
     /// A server that has made no progress for this time and is not a primary has been restarted, and has forgotten the request.
     private static final Duration PROMOTION_FORGOTTEN = Duration.ofMinutes(1);
 
-    private final ReplicationPlan plan;
-    private final FailoverLimits limits;
+    private final Roster roster;
+
     private final ManagedServer database;
 
     private final ServerSession session;
@@ -50,9 +49,9 @@ final class Promoter {
     /// Whether the server was restarted because its `restore_command` hung, and has not streamed since.
     private volatile boolean archiveHangs;
 
-    Promoter(ReplicationPlan plan, FailoverLimits limits, ManagedServer database) {
-        this.limits = limits;
-        this.plan = plan;
+    Promoter(Roster roster, ManagedServer database) {
+
+        this.roster = roster;
         this.database = database;
         this.session = database.session();
         this.backend = session.backend();
@@ -135,13 +134,13 @@ final class Promoter {
                 // Before the first checkpoint as a primary, which removes the log that the old one
                 // needs after its rewind.
                 List<Integer> others =
-                        plan.backends().stream().filter(id -> id != backend).toList();
+                        roster.plan().backends().stream().filter(id -> id != backend).toList();
                 database.slots().create(others.stream().map(Slots::of).toList());
                 database.failoverSlots()
                         .waitFor(
                                 before,
                                 others.stream()
-                                        .filter(limits::isEligible)
+                                        .filter(roster.limits()::isEligible)
                                         .map(Slots::of)
                                         .collect(Collectors.joining(", ")));
             } catch (SessionException | IOException e) {

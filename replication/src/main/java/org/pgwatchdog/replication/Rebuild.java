@@ -31,7 +31,6 @@ final class Rebuild {
     /// The same on a node that has just started.
     private static final Duration PRIMARY_WAIT_AFTER_START = Duration.ofSeconds(30);
 
-    private final ReplicationPlan plan;
     private final StandbyActions actions;
     private final ManagedServer database;
     private final ClusterServers databases;
@@ -43,12 +42,11 @@ final class Rebuild {
     }
 
     Rebuild(
-            ReplicationPlan plan,
             StandbyActions actions,
             ManagedServer database,
             ClusterServers databases,
             Cluster cluster) {
-        this.plan = plan;
+
         this.actions = actions;
         this.database = database;
         this.databases = databases;
@@ -67,7 +65,7 @@ final class Rebuild {
         DiscardPrecautions precautions =
                 new DiscardPrecautions(database, databases, cluster, basis, request.forced());
         if (request.method() != RebuildMethod.COPY && !server.rebuild().isDiscarded()) {
-            precautions.checkRunning(plan.names());
+            precautions.checkRunning(databases.plan().names());
         }
         Upstream upstream = actions.admitted(basis);
         boolean restores = request.method().usesCommand();

@@ -13,11 +13,11 @@ import org.pgwatchdog.replication.step.Polling;
 final class RepeatedFailovers {
     private final FailoverPace pace = new FailoverPace();
     private final long started = Scheduler.now();
-    private final ReplicationPlan plan;
+
     private final ClusterServers databases;
 
-    RepeatedFailovers(ReplicationPlan plan, ClusterServers databases) {
-        this.plan = plan;
+    RepeatedFailovers(ClusterServers databases) {
+
         this.databases = databases;
     }
 
@@ -29,7 +29,7 @@ final class RepeatedFailovers {
     /// Records that on all nodes.
     void countEverywhere() {
         count();
-        for (int backend : plan.backends()) {
+        for (int backend : databases.plan().backends()) {
             if (!databases.isHere(backend)) {
                 Task.run(
                         "order",

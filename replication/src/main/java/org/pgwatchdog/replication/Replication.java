@@ -20,6 +20,7 @@ import org.pgwatchdog.database.LocalServer;
 import org.pgwatchdog.database.control.ServerControl;
 import org.pgwatchdog.replication.epoch.RecordAuthority;
 import org.pgwatchdog.replication.epoch.Terms;
+import org.pgwatchdog.replication.member.MemberChanges;
 import org.pgwatchdog.replication.observation.LagSample;
 import org.pgwatchdog.replication.report.Outage;
 import org.pgwatchdog.replication.rules.ClusterRecord;
@@ -70,8 +71,7 @@ public final class Replication implements AutoCloseable {
     /// An older report is not shown.
     private static final Duration STALE = Duration.ofSeconds(10);
 
-    private final ReplicationPlan plan;
-    private final FailoverLimits limits;
+    private final Optional<MemberKeeper> members;
     private final Cluster cluster;
     private final ClusterServers databases;
     private final RecordedPrimary authority;
@@ -116,7 +116,11 @@ public final class Replication implements AutoCloseable {
             FailoverLimits limits,
             Map<Integer, LocalServer> servers,
             Cluster cluster) {
-        this(plan, limits, servers, new SqlConnector(plan, servers), cluster);
+        this(new Roster(plan, limits), servers, cluster);
+    }
+
+    private Replication(Roster roster, Map<Integer, LocalServer> servers, Cluster cluster) {
+        this(roster, servers, new SqlConnector(roster::plan, servers), cluster);
     }
 
     /// The same with servers that may be simulated. Only for pgwatchdog's own modules.
@@ -127,14 +131,24 @@ public final class Replication implements AutoCloseable {
             Map<Integer, ? extends ServerControl> servers,
             Connector connector,
             Cluster cluster) {
-        this.plan = plan;
+        this(new Roster(plan, limits), servers, connector, cluster);
+    }
+
+    private Replication(
+            Roster roster,
+            Map<Integer, ? extends ServerControl> servers,
+            Connector connector,
+            Cluster cluster) {
         this.cluster = cluster;
-        this.limits = limits;
-        this.databases = new ClusterServers(plan, limits, servers, connector, cluster);
+        this.databases = new ClusterServers(roster, servers, connector, cluster);
+        this.members =
+                databases
+                        .exchange()
+                        .map(one -> new MemberKeeper(databases, cluster, one, this::carryOut));
         this.authority = new RecordedPrimary(databases, cluster);
         this.progress = new SwitchoverProgress(cluster);
         this.drain = new HostDrain(cluster, switching::get, progress);
-        this.slowServers = new SlowServers(plan, databases, cluster);
+        this.slowServers = new SlowServers(databases, cluster);
         this.lagSample = new LagSample(databases::look);
         this.crashRecoveries =
                 databases.local().stream()
@@ -183,6 +197,12 @@ public final class Replication implements AutoCloseable {
     @SuppressWarnings("exports")
     public RecordAuthority authority() {
         return authority;
+    }
+
+    /// The changes of the members; empty if they cannot change. Only for pgwatchdog's own modules.
+    @SuppressWarnings("exports")
+    public Optional<MemberChanges> members() {
+        return members.map(MemberChanges.class::cast);
     }
 
     /// Whether `primary_fencing` may make this server the primary again.
@@ -262,7 +282,7 @@ public final class Replication implements AutoCloseable {
 
     private Failover failover(int old, int successor, boolean forced, boolean mayAttach) {
         Succession.Wish wish = new Succession.Wish(old, successor, forced, databases.lastPrimary());
-        return new Failover(plan, limits, databases, cluster, turns, wish, mayAttach);
+        return new Failover(databases, cluster, turns, wish, mayAttach);
     }
 
     /// Another request can take its turn between two attempts.
@@ -351,7 +371,7 @@ public final class Replication implements AutoCloseable {
         try {
             for (int named : List.of(order.backend(), order.other())) {
                 if (named >= 0) {
-                    ReplicationPlan.Member _ = plan.member(named);
+                    ReplicationPlan.Member _ = databases.plan().member(named);
                 }
             }
             if (order.kind() == Order.Kind.REPLACE_PRIMARY) {
@@ -415,6 +435,7 @@ public final class Replication implements AutoCloseable {
 
     private void watch() {
         pause = WATCH;
+        members.ifPresent(MemberKeeper::look);
         rehearseOnce();
         samplePrimary();
         databases.records().sampleBound();
@@ -470,7 +491,7 @@ public final class Replication implements AutoCloseable {
     }
 
     private boolean promotesByRecord() {
-        return limits.synchronous() != SynchronousMode.OFF;
+        return databases.limits().synchronous() != SynchronousMode.OFF;
     }
 
     /// Java needs some tenths of a second for the first use of the rules, which clients would otherwise wait in a failover. Any
@@ -484,7 +505,7 @@ public final class Replication implements AutoCloseable {
 
     /// The limit on lost WAL needs a recent LSN of the primary, and the leader may be lost together with the primary.
     private void samplePrimary() {
-        int primary = limits.maxLossBytes() < 0 ? -1 : cluster.view().primary();
+        int primary = databases.limits().maxLossBytes() < 0 ? -1 : cluster.view().primary();
         if (primary >= 0 && !cluster.leads() && !databases.isHere(primary)) {
             CompletableFuture<Reply> _ = lookOnce(primary);
         }
@@ -584,6 +605,11 @@ public final class Replication implements AutoCloseable {
     }
 
     private void fillVacancy(ClusterView view) {
+        if (lost >= 0 && lost == view.primary() && databases.records().local().isInUse()) {
+            // The lost server has been the primary again, so the cluster is not about to detach it.
+            lost = -1;
+            filling = null;
+        }
         if (filling != null) {
             authority.detachIfLost(view);
         }
@@ -593,7 +619,7 @@ public final class Replication implements AutoCloseable {
         boolean hurries =
                 filling == null
                         && lost < 0
-                        && plan.backends().stream()
+                        && databases.plan().backends().stream()
                                 .allMatch(id -> view.isAttached(id) || isMissing(id));
         Reply reply = run(hurries ? failover.inAHurry() : failover, lost, WATCH);
         if (failover.isOvertaken()) {
@@ -687,7 +713,9 @@ public final class Replication implements AutoCloseable {
 
     /// Creates the readiness checks for the servers of this host.
     public List<ServerReadiness> readiness() {
-        return databases.local().stream().map(one -> new ServerReadiness(plan, one)).toList();
+        return databases.local().stream()
+                .map(one -> new ServerReadiness(databases.roster(), one))
+                .toList();
     }
 
     /// Creates the objects that change the configuration of this host's servers.
@@ -710,17 +738,17 @@ public final class Replication implements AutoCloseable {
         TimeLimit time = new TimeLimit(STATUS);
         int primary = cluster.view().primary();
         // A host that is down must not use up the time for the second request.
-        refresh(plan.backends().stream().filter(this::isOutdated), STATUS.dividedBy(2));
+        refresh(databases.plan().backends().stream().filter(this::isOutdated), STATUS.dividedBy(2));
         Report source = latest(primary);
         boolean isCurrent = databases.recent(primary, STATUS.multipliedBy(2)).isPresent();
         refresh(
-                plan.backends().stream()
+                databases.plan().backends().stream()
                         .filter(id ->
                                 isOutdated(id)
                                         || (latest(id).streamsFrom(primary)
                                                 && latest(id).lagBehind(source) > DOUBTFUL_LAG)),
                 time.remaining());
-        return plan.backends().stream()
+        return databases.plan().backends().stream()
                 .map(id -> id == primary && isCurrent ? source : latest(id))
                 .toList();
     }

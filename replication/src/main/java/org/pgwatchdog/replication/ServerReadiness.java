@@ -53,7 +53,7 @@ public final class ServerReadiness {
             """
                     .formatted(HbaView.FIRST_ERROR);
 
-    private final ReplicationPlan plan;
+    private final Roster roster;
     private final ManagedServer database;
     private final LocalServer server;
     private final Source session;
@@ -73,8 +73,8 @@ public final class ServerReadiness {
     public record Clients(
             List<String> checkRoles, List<InetAddress> addresses, boolean tls, boolean verifies) {}
 
-    ServerReadiness(ReplicationPlan plan, ManagedServer database) {
-        this.plan = plan;
+    ServerReadiness(Roster roster, ManagedServer database) {
+        this.roster = roster;
         this.database = database;
         this.server = database.installed().orElseThrow();
         this.session = PrimaryComparison.source(database.sql());
@@ -162,8 +162,8 @@ public final class ServerReadiness {
                 found.addAll(roleExpiry(clients.checkRoles()));
             } else {
                 found.addAll(capacity(state));
-                found.addAll(files(plan.member(view.primary())));
-                compare(plan.member(view.primary()), clients, changed);
+                found.addAll(files(roster.plan().member(view.primary())));
+                compare(roster.plan().member(view.primary()), clients, changed);
             }
         } catch (IOException | StepFailure e) {
             found.add(
@@ -187,7 +187,7 @@ public final class ServerReadiness {
                 || differences.stream().anyMatch(one -> one.result() != Result.WARNS)) {
             compared = new TimeLimit(Duration.ZERO);
             differences =
-                    new SuccessorComparison(plan, backend, session, owner(), clients)
+                    new SuccessorComparison(roster.plan(), backend, session, owner(), clients)
                             .with(primary, server.data().path());
             compared = new TimeLimit(COMPARISON_AGE);
         }
@@ -238,15 +238,15 @@ public final class ServerReadiness {
                         literals(
                                 Stream.concat(
                                         Stream.of(ReplicationLogin.APPLICATION_NAME),
-                                        plan.names().values().stream())),
-                        literals(plan.backends().stream().map(Slots::of)),
+                                        roster.plan().names().values().stream())),
+                        literals(roster.plan().backends().stream().map(Slots::of)),
                         privileged ? "xmin" : "r",
                         privileged ? "pg_authid" : "pg_roles",
                         roles(checkRoles));
     }
 
     private String roles(List<String> checkRoles) {
-        return literals(Stream.concat(Stream.of(plan.user()), checkRoles.stream()));
+        return literals(Stream.concat(Stream.of(roster.plan().user()), checkRoles.stream()));
     }
 
     private static String literals(Stream<String> texts) {
@@ -258,20 +258,23 @@ public final class ServerReadiness {
             return new ReplicationLogin(
                             server,
                             database.upstream(successor, ""),
-                            plan.login(plan.member(successor), ReplicationLogin.APPLICATION_NAME))
+                            roster.plan()
+                                    .login(
+                                            roster.plan().member(successor),
+                                            ReplicationLogin.APPLICATION_NAME))
                     .attempt()
-                    .map(failure -> failure.finding(backend, successor, plan.user()));
+                    .map(failure -> failure.finding(backend, successor, roster.plan().user()));
         } catch (StepFailure e) {
             return Optional.of(
                     new ReplicationLogin.Failure(
                                     LoginProblem.LOCAL_FILE, String.valueOf(e.getMessage()))
-                            .finding(backend, successor, plan.user()));
+                            .finding(backend, successor, roster.plan().user()));
         }
     }
 
     /// A standby that is ahead of its primary appears to stream, but does not replay the new commits.
     private Optional<HostFinding> standbyAhead(List<String> state) {
-        return Optional.of(plan.backendNamed(state.get(4)))
+        return Optional.of(roster.plan().backendNamed(state.get(4)))
                 .filter(id -> id >= 0)
                 .map(id ->
                         FindingKind.STANDBY_AHEAD.onBackend(
@@ -285,7 +288,7 @@ public final class ServerReadiness {
 
     private List<HostFinding> capacity(List<String> state) {
         List<String> parameters = List.of("max_wal_senders", "max_replication_slots");
-        int needed = plan.members().size() - 1;
+        int needed = roster.plan().members().size() - 1;
         return IntStream.range(0, parameters.size())
                 .filter(column -> Integer.parseInt(state.get(column)) < needed)
                 .mapToObj(column ->
@@ -330,7 +333,8 @@ public final class ServerReadiness {
 
     /// If the primary has the same default, applications already override it.
     private boolean isReadOnlyByDefault(ReplicationPlan.Member primary) {
-        try (Sql remote = PrimaryComparison.session(plan, primary, ReplicationPlan.DATABASE)) {
+        try (Sql remote =
+                PrimaryComparison.session(roster.plan(), primary, ReplicationPlan.DATABASE)) {
             return remote.ask(
                             "SELECT reset_val FROM pg_settings WHERE name = 'default_transaction_read_only'")
                     .contains(List.of("on"));

@@ -34,7 +34,7 @@ final class SlotKeeper {
     /// The time between two rounds while the server's reports show no change.
     private static final Duration IDLE = Duration.ofSeconds(30);
 
-    private final ManagedSlots managed;
+    private volatile ManagedSlots managed;
     private final ManagedServer database;
     private final ClusterServers databases;
     private final Cluster cluster;
@@ -48,12 +48,11 @@ final class SlotKeeper {
     private String lastFailure = "";
 
     SlotKeeper(
-            ManagedSlots managed,
             ManagedServer database,
             ClusterServers databases,
             Cluster cluster,
             Supplier<WalDisk> disk) {
-        this.managed = managed;
+        this.managed = slotsOf(databases.plan());
         this.database = database;
         this.databases = databases;
         this.cluster = cluster;
@@ -131,7 +130,20 @@ final class SlotKeeper {
         }
     }
 
+    private static ManagedSlots slotsOf(ReplicationPlan plan) {
+        return new ManagedSlots(plan.slots(), plan.slotPolicy());
+    }
+
+    private void followMembers() {
+        ManagedSlots now = slotsOf(databases.plan());
+        if (!now.equals(managed)) {
+            managed = now;
+            asPrimary = null;
+        }
+    }
+
     private List<SlotChange> ofPrimary(Report own, boolean mayDrop) throws SessionException {
+        followMembers();
         Duration now = Polling.since(started);
         PrimarySlots rules = asPrimary == null ? new PrimarySlots(managed, now) : asPrimary;
         asPrimary = rules;
@@ -142,6 +154,7 @@ final class SlotKeeper {
     }
 
     private List<SlotChange> ofStandby(Report own, boolean mayDrop) throws SessionException {
+        followMembers();
         asPrimary = null;
         warnings = List.of();
         boolean hasCopies = managed.policy().hasCopies();

@@ -6,11 +6,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.UnaryOperator;
 import org.pgwatchdog.command.time.PeriodicWatch;
 import org.pgwatchdog.replication.rules.Report;
-import org.pgwatchdog.replication.slots.ManagedSlots;
 import org.pgwatchdog.replication.slots.SlotChange.Action;
 import org.pgwatchdog.replication.slots.WalDisk;
 
@@ -20,49 +20,57 @@ final class SlotKeepers implements AutoCloseable {
     private static final Duration LOCAL = Duration.ofSeconds(2);
     private static final Duration REMOTE = Duration.ofSeconds(10);
 
-    private final ManagedSlots managed;
+    private final ClusterServers databases;
     private final Cluster cluster;
-    private final Map<Integer, SlotKeeper> keepers = new TreeMap<>();
+    private final Map<Integer, SlotKeeper> keepers = new ConcurrentSkipListMap<>();
     private final List<PeriodicWatch> watches = new ArrayList<>();
 
     /// The servers of other hosts. A failover does not use these sessions, so it never waits for a login that hangs here.
-    private final List<ManagedServer> remote = new ArrayList<>();
+    private final List<ManagedServer> remote = new CopyOnWriteArrayList<>();
 
     private volatile int tidiedAtClose = -1;
     private volatile UnaryOperator<WalDisk> measurement = UnaryOperator.identity();
 
-    SlotKeepers(ReplicationPlan plan, ClusterServers databases, Cluster cluster) {
-        this.managed = new ManagedSlots(plan.slots(), plan.slotPolicy());
+    SlotKeepers(ClusterServers databases, Cluster cluster) {
+        this.databases = databases;
         this.cluster = cluster;
         for (ManagedServer database : databases.local()) {
-            SlotKeeper keeper = add(database, databases);
+            SlotKeeper keeper = add(database);
             watches.add(
                     new PeriodicWatch(
                             "slots-" + database.member().backend(), keeper::maintainIfDue, LOCAL));
         }
-        for (ReplicationPlan.Member member : plan.members()) {
-            if (!databases.isHere(member.backend())) {
-                remote.add(
-                        new ManagedServer(
-                                plan,
-                                databases.limits(),
-                                member,
-                                Optional.empty(),
-                                databases.connector()));
-                SlotKeeper _ = add(remote.getLast(), databases);
-            }
-        }
+        followRoster();
         watches.add(new PeriodicWatch("slots-remote", this::maintainRemote, REMOTE));
     }
 
-    private SlotKeeper add(ManagedServer database, ClusterServers databases) {
+    /// Creates the keepers of new backends, and closes those of removed ones.
+    void followRoster() {
+        ReplicationPlan plan = databases.plan();
+        for (ManagedServer database : List.copyOf(remote)) {
+            if (!plan.backends().contains(database.member().backend())) {
+                remote.remove(database);
+                keepers.remove(database.member().backend());
+                database.close();
+            }
+        }
+        for (ReplicationPlan.Member member : plan.members()) {
+            if (!keepers.containsKey(member.backend())) {
+                remote.add(
+                        new ManagedServer(
+                                databases.roster(),
+                                member,
+                                Optional.empty(),
+                                databases.connector()));
+                SlotKeeper _ = add(remote.getLast());
+            }
+        }
+    }
+
+    private SlotKeeper add(ManagedServer database) {
         var keeper =
                 new SlotKeeper(
-                        managed,
-                        database,
-                        databases,
-                        cluster,
-                        () -> measurement.apply(diskOf(database)));
+                        database, databases, cluster, () -> measurement.apply(diskOf(database)));
         keepers.put(database.member().backend(), keeper);
         return keeper;
     }
@@ -102,7 +110,7 @@ final class SlotKeepers implements AutoCloseable {
             int backend = database.member().backend();
             if (!cluster.hasDaemon(backend)) {
                 maintain(backend, Action.values());
-            } else if (managed.policy().hasCopies()
+            } else if (databases.plan().slotPolicy().hasCopies()
                     && !cluster.isHostAlive(backend)
                     && backend != cluster.view().primary()) {
                 maintain(backend, Action.ADVANCE);

@@ -27,7 +27,6 @@ public final class SlowServers {
     /// How long an incident lasts after its last review. The nodes repeat their votes more often.
     private static final Duration INCIDENT = Duration.ofSeconds(40);
 
-    private final ReplicationPlan plan;
     private final ClusterServers databases;
     private final Cluster cluster;
     private TimeLimit incident = new TimeLimit(Duration.ZERO);
@@ -36,8 +35,8 @@ public final class SlowServers {
     /// The primary whose replacement the last review has approved; negative if there is none.
     private int approved = -1;
 
-    SlowServers(ReplicationPlan plan, ClusterServers databases, Cluster cluster) {
-        this.plan = plan;
+    SlowServers(ClusterServers databases, Cluster cluster) {
+
         this.databases = databases;
         this.cluster = cluster;
     }
@@ -58,7 +57,8 @@ public final class SlowServers {
             return replicates
                     && databases
                             .connector()
-                            .tryPort(plan.member(backend), BlockedPort.CONNECT_PATIENTLY)
+                            .tryPort(
+                                    databases.plan().member(backend), BlockedPort.CONNECT_PATIENTLY)
                             .isEmpty();
         } catch (StepFailure _) {
             return false;
@@ -123,7 +123,8 @@ public final class SlowServers {
     }
 
     private List<Reply> tryPortFromOthers(int primary) {
-        List<Integer> others = plan.backends().stream().filter(id -> id != primary).toList();
+        List<Integer> others =
+                databases.plan().backends().stream().filter(id -> id != primary).toList();
         var pending = databases.postAll(Order.Kind.TRY_PORT, others, primary);
         return ClusterServers.awaitAll(pending, Order.Kind.TRY_PORT.limit()).values().stream()
                 .filter(Reply::succeeded)

@@ -25,7 +25,6 @@ final class StandbyActions {
 
     private static final String DETACHED = "is detached until it follows the primary";
 
-    private final ReplicationPlan plan;
     private final ManagedServer database;
     private final ClusterServers databases;
     private final Cluster cluster;
@@ -46,17 +45,13 @@ final class StandbyActions {
     /// @param failoverOrders [ManagedServer#failoverOrders] before both reports
     record Basis(Report own, Report primary, WalHistory history, long failoverOrders) {}
 
-    StandbyActions(
-            ReplicationPlan plan,
-            ManagedServer database,
-            ClusterServers databases,
-            Cluster cluster) {
-        this.plan = plan;
+    StandbyActions(ManagedServer database, ClusterServers databases, Cluster cluster) {
+
         this.database = database;
         this.databases = databases;
         this.cluster = cluster;
         this.backend = database.member().backend();
-        this.rebuild = new Rebuild(plan, this, database, databases, cluster);
+        this.rebuild = new Rebuild(this, database, databases, cluster);
         this.rewindRepair = new RewindRepair(this, database, databases);
         this.timelineSwitch = new TimelineSwitch(database);
         this.checkpoint = new BackgroundCheckpoint(database.session());
@@ -327,7 +322,7 @@ final class StandbyActions {
                     Trouble.Code.LOGIN_REFUSED,
                     "the server cannot log in to the primary: " + e.getMessage(),
                     "correct the password of "
-                            + plan.user()
+                            + databases.plan().user()
                             + " (replication_password, pool_passwd) or the primary's pg_hba.conf");
         }
         Reply _ = databases.send(Order.of(Order.Kind.ADMIT, primary, backend)).orThrow();

@@ -13,7 +13,6 @@ import org.pgwatchdog.replication.rules.ClusterRecord;
 import org.pgwatchdog.replication.rules.ClusterView;
 import org.pgwatchdog.replication.rules.Details;
 import org.pgwatchdog.replication.rules.Details.Flag;
-import org.pgwatchdog.replication.rules.FailoverLimits;
 import org.pgwatchdog.replication.rules.Report;
 import org.pgwatchdog.replication.rules.Trouble;
 import org.pgwatchdog.replication.rules.Upkeep;
@@ -44,8 +43,7 @@ final class StandbySupervisor implements AutoCloseable {
     private final ClusterServers databases;
     private final Cluster cluster;
     private final int backend;
-    private final boolean eligible;
-    private final List<Integer> others;
+
     private final Upkeep upkeep;
     private final StandbyActions actions;
     private final Optional<ArchiveBacklog> backlog;
@@ -78,8 +76,6 @@ final class StandbySupervisor implements AutoCloseable {
 
     /// @param responsible whether this node is to keep the database now
     StandbySupervisor(
-            ReplicationPlan plan,
-            FailoverLimits limits,
             ManagedServer database,
             ClusterServers databases,
             Cluster cluster,
@@ -89,8 +85,7 @@ final class StandbySupervisor implements AutoCloseable {
         this.cluster = cluster;
         this.responsible = responsible;
         this.backend = database.member().backend();
-        this.eligible = limits.isEligible(backend);
-        this.others = plan.backends().stream().filter(id -> id != backend).toList();
+        ReplicationPlan plan = databases.plan();
         this.upkeep =
                 new Upkeep(
                         backend,
@@ -98,9 +93,9 @@ final class StandbySupervisor implements AutoCloseable {
                                 database.member().name(),
                                 database.local().isPresent(),
                                 plan.autoCopy()),
-                        limits);
+                        databases.limits());
         upkeep.permanentSlotsAre(plan.slotPolicy().permanent());
-        this.actions = new StandbyActions(plan, database, databases, cluster);
+        this.actions = new StandbyActions(database, databases, cluster);
         this.backlog = database.installed().map(ArchiveBacklog::new);
         this.inherited =
                 database.installed()
@@ -185,7 +180,10 @@ final class StandbySupervisor implements AutoCloseable {
     }
 
     private Report withNodeFlags(Report report) {
-        Details details = eligible ? report.details() : report.details().with(Flag.NEVER_PROMOTED);
+        Details details =
+                databases.limits().isEligible(backend)
+                        ? report.details()
+                        : report.details().with(Flag.NEVER_PROMOTED);
         boolean unfenced = cluster.isInMaintenance() && database.local().isPresent();
         return report.with(unfenced ? details.with(Flag.MAINTENANCE) : details);
     }
@@ -278,7 +276,8 @@ final class StandbySupervisor implements AutoCloseable {
 
     /// A former primary whose host is alive archives its own WAL, and two hosts should not store the same file at once.
     private boolean isAnyHostLost() {
-        return others.stream().anyMatch(id -> !cluster.isHostAlive(id));
+        return databases.plan().backends().stream()
+                .anyMatch(id -> id != backend && !cluster.isHostAlive(id));
     }
 
     /// The record is read from a majority only before an attachment. An outdated local copy merely delays it until the copy is repaired.

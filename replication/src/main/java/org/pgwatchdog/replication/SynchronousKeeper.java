@@ -19,7 +19,6 @@ import org.pgwatchdog.replication.observation.CommitWaitCheck;
 import org.pgwatchdog.replication.rules.ClusterRecord;
 import org.pgwatchdog.replication.rules.ClusterView;
 import org.pgwatchdog.replication.rules.Confirmations;
-import org.pgwatchdog.replication.rules.FailoverLimits;
 import org.pgwatchdog.replication.rules.Report;
 import org.pgwatchdog.replication.rules.Slots;
 import org.pgwatchdog.replication.rules.SynchronousSet;
@@ -56,8 +55,7 @@ final class SynchronousKeeper implements AutoCloseable {
     private final FormerPrimary formerPrimary;
     private final CommitWaitCheck commitWait;
     private final Cluster cluster;
-    private final FailoverLimits limits;
-    private final Map<Integer, String> names;
+
     private final int backend;
     private final PeriodicWatch watch;
     private final long started = Scheduler.now();
@@ -71,6 +69,9 @@ final class SynchronousKeeper implements AutoCloseable {
 
     /// Null unless the server is a primary.
     private @Nullable SynchronousSet rules;
+
+    /// The generation of the members with which [#rules] work.
+    private long generation;
 
     /// Whether the server has got the setting of a standby since it was last the cluster's primary.
     private boolean prepared;
@@ -91,18 +92,15 @@ final class SynchronousKeeper implements AutoCloseable {
             ManagedServer database,
             ServerControl server,
             ClusterServers databases,
-            Cluster cluster,
-            FailoverLimits limits,
-            Map<Integer, String> names) {
+            Cluster cluster) {
         this.database = database;
         this.server = server;
         this.databases = databases;
         this.records = databases.records();
         this.cluster = cluster;
-        this.limits = limits;
-        this.names = names;
+
         this.backend = database.member().backend();
-        this.blockedPort = new BlockedPort(databases, backend, names.keySet());
+        this.blockedPort = new BlockedPort(databases, backend);
         this.formerPrimary = new FormerPrimary(database, databases, cluster);
         this.commitWait = new CommitWaitCheck(database.session());
         this.watch = new PeriodicWatch("synchronous-" + backend, this::check, this::pause);
@@ -166,8 +164,22 @@ final class SynchronousKeeper implements AutoCloseable {
             return BRIEF.multipliedBy(5);
         }
         SynchronousSet current = rules;
-        if (current == null || current.timeline() != own.get().timeline()) {
-            current = new SynchronousSet(backend, limits, names, Polling.since(started), own.get());
+        Roster.Version roster = databases.roster().current();
+        if (current == null
+                || current.timeline() != own.get().timeline()
+                || generation != roster.members().generation()) {
+            var next =
+                    new SynchronousSet(
+                            backend,
+                            roster.limitsForCommits(),
+                            roster.plan().names(),
+                            Polling.since(started),
+                            own.get());
+            if (current != null) {
+                next.continueFrom(current);
+            }
+            current = next;
+            generation = roster.members().generation();
             rules = current;
             requested.clear();
             configured = null;
@@ -222,7 +234,9 @@ final class SynchronousKeeper implements AutoCloseable {
         }
         if (cluster.isInMaintenance() && !record.epoch().isReachedBy(own)) {
             FullRecord _ =
-                    records.replace(record, record.accepting(record.base().accepting(own, names)));
+                    records.replace(
+                            record,
+                            record.accepting(record.base().accepting(own, databases.names())));
             return false;
         }
         try {
@@ -327,7 +341,10 @@ final class SynchronousKeeper implements AutoCloseable {
             }
             return;
         }
-        String setting = SynchronousSet.standbySetting(backend, limits, names);
+        Roster.Version roster = databases.roster().current();
+        String setting =
+                SynchronousSet.standbySetting(
+                        backend, roster.limitsForCommits(), roster.plan().names());
         Report own = database.lastReport();
         boolean follows =
                 view.primary() >= 0
@@ -384,7 +401,9 @@ final class SynchronousKeeper implements AutoCloseable {
                 records.change(next, latest -> changed(latest, expected, next)).base();
         current.stored(result);
         tellRecord(result, result.equals(next));
-        return result.isUnknown() ? CALM : Duration.ZERO;
+        return result.isUnknown() || (result.equals(expected) && generation > 0)
+                ? CALM
+                : Duration.ZERO;
     }
 
     /// In maintenance mode, a primary or timeline that no failover has chosen is the operator's choice.

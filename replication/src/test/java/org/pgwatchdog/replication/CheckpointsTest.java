@@ -69,11 +69,10 @@ class CheckpointsTest {
     private static void onlyEarlierReleasesGetTheSize(Trio trio) {
         try (var database =
                 new ManagedServer(
-                        trio.plan(),
-                        trio.limits,
+                        new Roster(trio.plan(), trio.limits),
                         trio.plan().members().getFirst(),
                         Optional.of(trio.server(0)),
-                        new SqlConnector(trio.plan(), Map.of(0, trio.server(0))))) {
+                        new SqlConnector(trio::plan, Map.of(0, trio.server(0))))) {
             Reply reply = database.carryOut(Order.checkpoint(0), Terms.NONE, () -> {});
             assertThat(reply.failure()).isEqualTo(Trouble.NONE);
             assertThat(reply.bytes()).isZero();

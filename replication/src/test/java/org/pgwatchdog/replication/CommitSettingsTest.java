@@ -30,7 +30,7 @@ class CommitSettingsTest {
         trio = new Trio("synchronous_standby_names = 'ANY 1 (*)'").form();
         run("CREATE DATABASE app; CREATE ROLE \"Night's job\" LOGIN");
         session = trio.session(0);
-        queries = new StatusQueries(trio.plan(), 0, session, _ -> "");
+        queries = new StatusQueries(trio::plan, 0, session, _ -> "");
     }
 
     @AfterAll

@@ -170,7 +170,7 @@ final class SynchronousCommitTest {
         try (Trio trio = new Trio("synchronous_standby_names = 'absent'");
                 var own =
                         new SqlSession(
-                                trio.plan(),
+                                trio::plan,
                                 trio.plan().member(0),
                                 Optional.of(trio.server(0)),
                                 _ -> "")) {

@@ -10,7 +10,6 @@ import java.util.UUID;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.pgwatchdog.replication.epoch.FullCopy;
-import org.pgwatchdog.replication.epoch.FullRecord;
 import org.pgwatchdog.replication.epoch.RecordFields;
 import org.pgwatchdog.replication.rules.ClusterRecord;
 import org.pgwatchdog.replication.rules.RecordCopy;
@@ -61,7 +60,7 @@ final class RecordRegisters {
         return new FullCopy(
                 copy.promised(),
                 copy.accepted(),
-                new FullRecord(base, copy.record().promotions(), copy.record().laterFields()),
+                copy.record().with(base, copy.record().promotions()),
                 true);
     }
 

@@ -3,6 +3,7 @@ package org.pgwatchdog.replication.epoch;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.pgwatchdog.database.WalPosition;
 import org.pgwatchdog.replication.report.WalEnd;
@@ -33,7 +34,7 @@ public record Choice(
     public FullRecord record(Map<Integer, String> names) {
         ClusterRecord next =
                 before.base().isInUse()
-                        ? withTrustedStandbys(before.base().promoting(successor, names))
+                        ? withTrustedStandbys(before.base().promoting(successor, ofVoters(names)))
                         : before.base();
         if (!before.epoch().isStored()) {
             return before.followedBy(next);
@@ -45,10 +46,18 @@ public record Choice(
                         .filter(id -> !before.base().replaced().contains(id))
                         .collect(Collectors.toSet());
         Promotions chosen = before.promotions().choosing(epoch(next), successor, confirmers);
-        return new FullRecord(
+        return before.with(
                 next,
-                forced ? new Promotions(chosen.epoch(), chosen.superseded(), Map.of()) : chosen,
-                before.laterFields());
+                forced ? new Promotions(chosen.epoch(), chosen.superseded(), Map.of()) : chosen);
+    }
+
+    /// Only a member with a vote may enter the record.
+    private Map<Integer, String> ofVoters(Map<Integer, String> names) {
+        Map<Integer, String> result = new TreeMap<>(names);
+        if (before.members().isStored()) {
+            result.keySet().retainAll(before.members().voters());
+        }
+        return result;
     }
 
     /// A diverged server that connects can confirm the first commits without having them. If enough servers could, the record lists no

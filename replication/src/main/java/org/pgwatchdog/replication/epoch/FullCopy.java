@@ -41,7 +41,7 @@ public record FullCopy(Ballot promised, Ballot accepted, FullRecord record, bool
         return new FullCopy(
                 next.promised(),
                 next.accepted(),
-                new FullRecord(next.record(), source.promotions(), source.laterFields()),
+                source.with(next.record(), source.promotions()),
                 supported);
     }
 
@@ -62,9 +62,7 @@ public record FullCopy(Ballot promised, Ballot accepted, FullRecord record, bool
                                     .findFirst()
                                     .orElse(FullRecord.NONE);
                     return proposal(
-                            latest.accepted(),
-                            new FullRecord(
-                                    latest.record(), fields.promotions(), fields.laterFields()));
+                            latest.accepted(), fields.with(latest.record(), fields.promotions()));
                 });
     }
 

@@ -4,7 +4,9 @@ import java.util.Collections;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.pgwatchdog.database.WalPosition;
+import org.pgwatchdog.replication.membership.Members;
 import org.pgwatchdog.replication.report.WalEnd;
 import org.pgwatchdog.replication.rules.ClusterRecord;
 import org.pgwatchdog.replication.rules.Report;
@@ -14,9 +16,13 @@ import org.pgwatchdog.replication.rules.WalBound;
 /// One version of the cluster record, with the fields that format 3 adds. The `base` is true by itself, so nodes of earlier releases
 /// can work with it.
 ///
+/// @param members [Members#NONE] unless the cluster stores its members
 /// @param laterFields the fields of later releases, which every write preserves
 public record FullRecord(
-        ClusterRecord base, Promotions promotions, Map<String, String> laterFields) {
+        ClusterRecord base,
+        Promotions promotions,
+        Members members,
+        Map<String, String> laterFields) {
     public static final FullRecord NONE = of(ClusterRecord.NONE);
     public static final FullRecord UNKNOWN = of(ClusterRecord.UNKNOWN);
 
@@ -26,7 +32,29 @@ public record FullRecord(
 
     /// A record without the fields of format 3.
     public static FullRecord of(ClusterRecord base) {
-        return new FullRecord(base, Promotions.NONE, Map.of());
+        return new FullRecord(base, Promotions.NONE, Members.NONE, Map.of());
+    }
+
+    /// This version with another base and other promotions.
+    public FullRecord with(ClusterRecord otherBase, Promotions other) {
+        return new FullRecord(otherBase, other, members, laterFields);
+    }
+
+    /// Returns the next version, with other members.
+    public FullRecord withMembers(Members other) {
+        return new FullRecord(nextBase(), promotions, other, laterFields);
+    }
+
+    /// Whether acknowledged commits may depend on the server of this member.
+    public boolean reliesOn(int id) {
+        return base.primary() == id || base.standbys().contains(id) || base.replaced().contains(id);
+    }
+
+    /// Whether that version gives no new role to a host that is leaving or has left. Its writer may not know of the change yet.
+    public boolean admits(FullRecord next) {
+        return !members.isStored()
+                || Stream.concat(Stream.of(next.base.primary()), next.base.standbys().stream())
+                        .allMatch(id -> reliesOn(id) || members.voters().contains(id));
     }
 
     public Epoch epoch() {
@@ -34,7 +62,7 @@ public record FullRecord(
     }
 
     public boolean needsFormat3() {
-        return epoch().isStored() || !laterFields.isEmpty();
+        return epoch().isStored() || members.isStored() || !laterFields.isEmpty();
     }
 
     /// Returns the version with this base. Only an operator's decision removes the bound.
@@ -42,19 +70,17 @@ public record FullRecord(
         if (next.bound().equals(WalBound.NONE) && !base.bound().equals(WalBound.NONE)) {
             return accepting(next);
         }
-        return next.equals(base)
-                ? this
-                : new FullRecord(next, promotions.after(base, next), laterFields);
+        return next.equals(base) ? this : with(next, promotions.after(base, next));
     }
 
     /// Returns the version with this base, whose primary an operator has chosen.
     public FullRecord accepting(ClusterRecord next) {
-        return new FullRecord(next, promotions.accepting(next), laterFields);
+        return with(next, promotions.accepting(next));
     }
 
     /// Returns the next version with the same contents.
     public FullRecord renewed() {
-        return new FullRecord(nextBase(), promotions, laterFields);
+        return with(nextBase(), promotions);
     }
 
     /// Whether this primary continues the recorded history on a timeline that no failover has begun, as after a promotion by hand.
@@ -105,7 +131,7 @@ public record FullRecord(
     }
 
     private FullRecord next(Promotions other) {
-        return other.equals(promotions) ? this : new FullRecord(nextBase(), other, laterFields);
+        return other.equals(promotions) ? this : with(nextBase(), other);
     }
 
     private ClusterRecord nextBase() {

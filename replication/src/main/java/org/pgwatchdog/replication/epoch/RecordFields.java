@@ -10,6 +10,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.pgwatchdog.database.WalPosition;
+import org.pgwatchdog.replication.membership.Members;
+import org.pgwatchdog.replication.membership.MembersText;
 import org.pgwatchdog.replication.rules.ClusterRecord;
 
 /// The text of the fields that format 3 adds to the cluster record: `name=value` pairs, separated by periods. It can be part of a
@@ -22,6 +24,9 @@ public final class RecordFields {
 
     public static String format(FullRecord record) {
         Map<String, String> fields = new TreeMap<>(record.laterFields());
+        if (record.members().isStored()) {
+            fields.put("members", MembersText.format(record.members()));
+        }
         Epoch epoch = record.epoch();
         if (epoch.isStored()) {
             fields.put("epoch", Long.toString(epoch.number()));
@@ -66,7 +71,11 @@ public final class RecordFields {
         try {
             Promotions promotions =
                     fields.containsKey("epoch") ? takePromotions(base, fields) : Promotions.NONE;
-            return Optional.of(new FullRecord(base, promotions, fields));
+            Members members =
+                    fields.containsKey("members")
+                            ? MembersText.parse(take(fields, "members"))
+                            : Members.NONE;
+            return Optional.of(new FullRecord(base, promotions, members, fields));
         } catch (IllegalArgumentException _) {
             return Optional.empty();
         }

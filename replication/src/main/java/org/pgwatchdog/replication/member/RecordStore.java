@@ -2,12 +2,19 @@ package org.pgwatchdog.replication.member;
 
 import java.io.IOException;
 import java.time.Duration;
-import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
@@ -18,6 +25,7 @@ import org.pgwatchdog.command.time.Waits;
 import org.pgwatchdog.replication.RecordMember;
 import org.pgwatchdog.replication.epoch.FullCopy;
 import org.pgwatchdog.replication.epoch.FullRecord;
+import org.pgwatchdog.replication.membership.Members;
 import org.pgwatchdog.replication.rules.ClusterRecord;
 import org.pgwatchdog.replication.rules.RecordCopy;
 import org.pgwatchdog.replication.rules.SynchronousMode;
@@ -45,7 +53,8 @@ public final class RecordStore {
     /// Longer than the age of any report in a status.
     private static final Duration REPORT_AGE = Duration.ofSeconds(13);
 
-    private final Supplier<List<RecordMember>> membership;
+    private final Supplier<Acceptors> membership;
+    private final Consumer<Members> onStored;
     private final Supplier<FullCopy> localCopy;
     private final SynchronousMode mode;
     private final AtomicLong highestRound = new AtomicLong();
@@ -63,6 +72,18 @@ public final class RecordStore {
             Supplier<List<RecordMember>> membership,
             Supplier<FullCopy> localCopy,
             SynchronousMode mode) {
+        this(() -> Acceptors.configured(membership.get()), localCopy, mode, _ -> {});
+    }
+
+    /// A store whose members can change.
+    ///
+    /// @param onStored gets the members of each version that this store has written, which have therefore taken effect
+    public RecordStore(
+            Supplier<Acceptors> membership,
+            Supplier<FullCopy> localCopy,
+            SynchronousMode mode,
+            Consumer<Members> onStored) {
+        this.onStored = onStored;
         this.membership = membership;
         this.localCopy = localCopy;
         this.mode = mode;
@@ -119,17 +140,20 @@ public final class RecordStore {
         if (!isRelevant()) {
             return Optional.of(FullRecord.NONE);
         }
-        List<RecordMember> members = membership.get();
-        List<CompletableFuture<FullCopy>> replies = send(members, FullCopy.BLANK);
-        List<FullCopy> answers =
-                collect(replies, some -> FullCopy.latest(some, members.size()).isPresent());
-        Optional<FullCopy> latest = FullCopy.latest(answers, members.size());
+        Acceptors members = membership.get();
+        Map<Integer, CompletableFuture<FullCopy>> replies = send(members, FullCopy.BLANK);
+        Map<Integer, FullCopy> answers = collect(replies, some -> members.latest(some).isPresent());
+        Optional<FullCopy> latest = members.latest(answers);
         if (latest.isEmpty()) {
+            boolean hasMembers =
+                    members.installed().isStored()
+                            || answers.values().stream()
+                                    .anyMatch(one -> one.record().members().isStored());
             ClusterRecord assumed =
                     RecordCopy.assumed(
-                            answers.stream().map(FullCopy::base).toList(), members.size());
+                            answers.values().stream().map(FullCopy::base).toList(), members.size());
             return Optional.of(FullRecord.of(assumed))
-                    .filter(_ -> RecordCopy.isMajority(answers.size(), members.size()));
+                    .filter(_ -> !hasMembers && members.isQuorum(answers, Members.NONE));
         }
         learned.accumulateAndGet(latest.get(), RecordStore::later);
         repair(members, replies, latest.get());
@@ -138,8 +162,11 @@ public final class RecordStore {
 
     /// Begins the epochs if every member has a stored copy and supports format 3. Ends them if a member has been downgraded.
     public void reviewFormat() {
-        List<RecordMember> members = membership.get();
-        List<FullCopy> answers = collect(send(members, FullCopy.BLANK), _ -> false);
+        Acceptors members = membership.get();
+        if (members.installed().isStored()) {
+            return;
+        }
+        Collection<FullCopy> answers = collect(send(members, FullCopy.BLANK), _ -> false).values();
         boolean supported = answers.stream().allMatch(FullCopy::supported);
         boolean complete =
                 answers.stream().filter(one -> !one.base().isBlank()).count() == members.size();
@@ -162,19 +189,19 @@ public final class RecordStore {
 
     /// Repeats the request by which the latest record was written. For the member that is the same as a delayed message.
     private static void repair(
-            List<RecordMember> members,
-            List<CompletableFuture<FullCopy>> replies,
+            Acceptors members,
+            Map<Integer, CompletableFuture<FullCopy>> replies,
             FullCopy request) {
-        for (int index = 0; index < members.size(); index++) {
-            int member = index;
-            var _ =
-                    replies.get(member)
-                            .thenAccept(copy -> {
-                                if (!copy.after(request).equals(copy)) {
-                                    var _ = send(members.get(member), member, request);
-                                }
-                            });
-        }
+        members.byId()
+                .forEach((id, member) -> {
+                    var _ =
+                            Objects.requireNonNull(replies.get(id))
+                                    .thenAccept(copy -> {
+                                        if (!copy.after(request).equals(copy)) {
+                                            var _ = send(member, id, request);
+                                        }
+                                    });
+                });
     }
 
     /// Applies a change to the latest record, and repeats that if another writer came first.
@@ -215,8 +242,37 @@ public final class RecordStore {
     ///
     /// @param intended see [RecordCopy#promise]
     public FullRecord change(ClusterRecord intended, UnaryOperator<FullRecord> change) {
-        List<RecordMember> members = membership.get();
-        int count = members.size();
+        Acceptors members = membership.get();
+        return write(
+                members,
+                intended,
+                members::latest,
+                current -> {
+                    FullRecord next = change.apply(current);
+                    return current.admits(next) ? next : current;
+                });
+    }
+
+    /// Changes the latest record that these members have, although they are no majority. All of them must answer.
+    public FullRecord force(Collection<Integer> kept, UnaryOperator<FullRecord> change) {
+        Acceptors all = membership.get();
+        SortedMap<Integer, RecordMember> survivors = new TreeMap<>(all.byId());
+        survivors.keySet().retainAll(kept);
+        return write(
+                new Acceptors(survivors, all.installed()),
+                local(),
+                some ->
+                        FullCopy.latest(some.values(), kept.size())
+                                .filter(_ -> some.size() == kept.size()),
+                change);
+    }
+
+    /// @param latestOf chooses among the copies of those that have promised; empty if they are too few
+    private FullRecord write(
+            Acceptors members,
+            ClusterRecord intended,
+            Function<Map<Integer, FullCopy>, Optional<FullCopy>> latestOf,
+            UnaryOperator<FullRecord> change) {
         for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
             highestRound.accumulateAndGet(localCopy.get().promised().round(), Math::max);
             highestRound.accumulateAndGet(learned.get().accepted().round(), Math::max);
@@ -225,18 +281,18 @@ public final class RecordStore {
                             highestRound.incrementAndGet(),
                             Scheduler.current().random(Integer.MAX_VALUE));
             Optional<FullCopy> latest =
-                    FullCopy.latest(
+                    latestOf.apply(
                             granted(
                                     members,
                                     FullCopy.of(RecordCopy.promise(ballot, intended)),
-                                    some -> FullCopy.latest(some, count).isPresent()),
-                            count);
+                                    some -> latestOf.apply(some).isPresent()));
             if (latest.isPresent()) {
                 FullCopy proposal = FullCopy.proposal(ballot, change.apply(latest.get().record()));
-                Predicate<List<FullCopy>> enough =
-                        some -> RecordCopy.isMajority(some.size(), count);
+                Predicate<Map<Integer, FullCopy>> enough =
+                        some -> members.isQuorum(some, proposal.record().members());
                 if (enough.test(granted(members, proposal, enough))) {
                     learned.accumulateAndGet(proposal, RecordStore::later);
+                    onStored.accept(proposal.record().members());
                     return proposal.record();
                 }
             }
@@ -250,23 +306,25 @@ public final class RecordStore {
     }
 
     /// The answers that grant a request. The wait ends when they are enough, or at the first refusal.
-    private List<FullCopy> granted(
-            List<RecordMember> members, FullCopy request, Predicate<List<FullCopy>> enough) {
-        List<FullCopy> answers =
+    private Map<Integer, FullCopy> granted(
+            Acceptors members, FullCopy request, Predicate<Map<Integer, FullCopy>> enough) {
+        Predicate<FullCopy> refuses = one -> !one.grants(request);
+        Map<Integer, FullCopy> answers =
                 collect(
                         send(members, request),
-                        some -> !some.getLast().grants(request) || enough.test(some));
-        answers.stream()
-                .filter(one -> !one.grants(request))
+                        some -> some.values().stream().anyMatch(refuses) || enough.test(some));
+        answers.values().stream()
+                .filter(refuses)
                 .forEach(one ->
                         highestRound.accumulateAndGet(one.promised().round() + 1, Math::max));
-        return answers.stream().filter(one -> one.grants(request)).toList();
+        answers.values().removeIf(refuses);
+        return answers;
     }
 
-    private static List<CompletableFuture<FullCopy>> send(
-            List<RecordMember> members, FullCopy request) {
-        List<CompletableFuture<FullCopy>> replies = new ArrayList<>();
-        members.forEach(member -> replies.add(send(member, replies.size(), request)));
+    private static Map<Integer, CompletableFuture<FullCopy>> send(
+            Acceptors members, FullCopy request) {
+        Map<Integer, CompletableFuture<FullCopy>> replies = new TreeMap<>();
+        members.byId().forEach((id, member) -> replies.put(id, send(member, id, request)));
         return replies;
     }
 
@@ -290,22 +348,28 @@ public final class RecordStore {
     }
 
     /// Collects answers until the condition holds, all members have answered or failed, or the time is over.
-    private static List<FullCopy> collect(
-            List<CompletableFuture<FullCopy>> replies, Predicate<List<FullCopy>> done) {
-        List<CompletableFuture<FullCopy>> open = new ArrayList<>(replies);
-        List<FullCopy> answers = new ArrayList<>();
+    private static Map<Integer, FullCopy> collect(
+            Map<Integer, CompletableFuture<FullCopy>> replies,
+            Predicate<Map<Integer, FullCopy>> done) {
+        Map<Integer, CompletableFuture<FullCopy>> open = new LinkedHashMap<>(replies);
+        Map<Integer, FullCopy> answers = new LinkedHashMap<>();
         var time = new TimeLimit(LIMIT);
         while (!open.isEmpty()
                 && Waits.completes(
-                        CompletableFuture.anyOf(open.toArray(CompletableFuture<?>[]::new)),
+                        CompletableFuture.anyOf(open.values().toArray(CompletableFuture<?>[]::new)),
                         time.remaining())) {
-            var next =
-                    open.remove(
-                            open.stream().map(CompletableFuture::isDone).toList().indexOf(true));
-            if (!next.isCompletedExceptionally()
-                    && answers.add(next.join())
-                    && done.test(answers)) {
-                break;
+            int id =
+                    open.entrySet().stream()
+                            .filter(one -> one.getValue().isDone())
+                            .findFirst()
+                            .orElseThrow()
+                            .getKey();
+            CompletableFuture<FullCopy> reply = Objects.requireNonNull(open.remove(id));
+            if (!reply.isCompletedExceptionally()) {
+                answers.put(id, reply.join());
+                if (done.test(answers)) {
+                    break;
+                }
             }
         }
         return answers;

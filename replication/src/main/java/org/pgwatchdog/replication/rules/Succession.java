@@ -376,7 +376,7 @@ public final class Succession {
                 || wish.forced()
                 || !record.isInUse()
                 || one.backend() == record.primary()
-                || new FullRecord(record, promotions, Map.of()).mayAdopt(one, names);
+                || FullRecord.NONE.with(record, promotions).mayAdopt(one, names);
     }
 
     private List<Report> onLatestTimeline(ClusterView view, List<Report> servers) {

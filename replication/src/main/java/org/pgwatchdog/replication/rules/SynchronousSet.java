@@ -125,6 +125,11 @@ public final class SynchronousSet {
         return others;
     }
 
+    /// Takes over what the rules for other members have found out about the same timeline. Only for pgwatchdog's own modules.
+    public void continueFrom(SynchronousSet earlier) {
+        unprotected |= earlier.unprotected && earlier.timeline == timeline;
+    }
+
     public long timeline() {
         return timeline;
     }

@@ -8,6 +8,7 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.IntFunction;
+import java.util.function.Supplier;
 import org.pgwatchdog.database.LocalServer;
 import org.pgwatchdog.replication.ReplicationPlan;
 import org.pgwatchdog.replication.session.Connector;
@@ -16,7 +17,7 @@ import org.pgwatchdog.replication.session.ServerSession;
 /// Connects to real PostgreSQL servers.
 ///
 /// @param servers those of this host, by their numbers
-public record SqlConnector(ReplicationPlan plan, Map<Integer, LocalServer> servers)
+public record SqlConnector(Supplier<ReplicationPlan> plan, Map<Integer, LocalServer> servers)
         implements Connector {
     @Override
     public ServerSession open(ReplicationPlan.Member server, IntFunction<String> managedConninfo) {

@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.IntFunction;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.pgwatchdog.command.progress.LongStep;
 import org.pgwatchdog.command.time.TimeLimit;
@@ -45,7 +46,7 @@ public final class SqlSession implements ServerSession {
 
     private static final Duration COMMIT_MAX = Duration.ofDays(1);
 
-    private final ReplicationPlan plan;
+    private final Supplier<ReplicationPlan> plan;
     private final ReplicationPlan.Member member;
     private final Optional<LocalServer> local;
     private final Sql sql;
@@ -55,7 +56,7 @@ public final class SqlSession implements ServerSession {
 
     /// @param local empty if the server is on another host
     public SqlSession(
-            ReplicationPlan plan,
+            Supplier<ReplicationPlan> plan,
             ReplicationPlan.Member member,
             Optional<LocalServer> local,
             IntFunction<String> managedConninfo) {
@@ -74,7 +75,7 @@ public final class SqlSession implements ServerSession {
     /// On this host as the owner of the files, whom `initdb` has made the superuser.
     private List<LoginTarget> logins() {
         String name = "pgwatchdog_replication";
-        LoginTarget remote = plan.login(member, name);
+        LoginTarget remote = plan.get().login(member, name);
         try {
             Optional<String> socket =
                     local.isPresent() ? local.get().data().socketDirectory() : Optional.empty();
@@ -234,7 +235,7 @@ public final class SqlSession implements ServerSession {
     public Map<Integer, Long> writeAndListFlushed() throws SessionException {
         Map<Integer, Long> flushed = new TreeMap<>();
         for (List<String> row : sql.ask(WRITE_AND_LIST_FLUSHED, Sql.PATIENCE)) {
-            int standby = plan.backendNamed(row.get(0));
+            int standby = plan.get().backendNamed(row.get(0));
             if (standby >= 0 && !row.get(1).isEmpty()) {
                 flushed.merge(standby, Long.parseLong(row.get(1)), Math::max);
             }

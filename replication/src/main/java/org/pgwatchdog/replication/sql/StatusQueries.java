@@ -8,6 +8,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.IntFunction;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.pgwatchdog.database.WalPosition;
@@ -171,7 +172,7 @@ public final class StatusQueries {
     /// A reply stays small; a standby that is more timelines behind is rewound.
     private static final int TIMELINES_MAX = 256;
 
-    private final ReplicationPlan plan;
+    private final Supplier<ReplicationPlan> plan;
     private final int backend;
     private final Sql sql;
     private final IntFunction<String> managedConninfo;
@@ -184,7 +185,10 @@ public final class StatusQueries {
 
     /// @param managedConninfo the `primary_conninfo` that pgwatchdog would give it, by the number of its source
     public StatusQueries(
-            ReplicationPlan plan, int backend, Sql sql, IntFunction<String> managedConninfo) {
+            Supplier<ReplicationPlan> plan,
+            int backend,
+            Sql sql,
+            IntFunction<String> managedConninfo) {
         this.plan = plan;
         this.backend = backend;
         this.sql = sql;
@@ -205,7 +209,7 @@ public final class StatusQueries {
         timelines.serverStartedAt(Column.STARTED.of(row));
         boolean standby = Column.STANDBY.isTrue(row);
         String conninfo = standby ? Column.CONNINFO.of(row) : "";
-        int source = plan.sourceOf(conninfo);
+        int source = plan.get().sourceOf(conninfo);
         String slot = standby ? Column.SLOT.of(row) : "";
         boolean managed =
                 source >= 0
@@ -295,7 +299,7 @@ public final class StatusQueries {
         }
         return new Details(
                 timelines.history(timeline),
-                plan.sourceOf(Column.CONNINFO.of(row)),
+                plan.get().sourceOf(Column.CONNINFO.of(row)),
                 List.copyOf(flags),
                 settings,
                 List.of(),
@@ -350,7 +354,7 @@ public final class StatusQueries {
                         .filter(row -> !row.get(4).isEmpty())
                         .map(row ->
                                 new Confirmations.Sender(
-                                        plan.backendNamed(row.get(5)),
+                                        plan.get().backendNamed(row.get(5)),
                                         row.get(6).equals("t"),
                                         row.get(7).equals("t"),
                                         Long.parseLong(row.get(8)),

@@ -18,6 +18,7 @@ import org.pgwatchdog.database.WalPosition;
 import org.pgwatchdog.replication.advice.Obstacle;
 import org.pgwatchdog.replication.epoch.Epoch;
 import org.pgwatchdog.replication.fitness.FindingKind;
+import org.pgwatchdog.replication.membership.Members;
 import org.pgwatchdog.replication.report.Measurements;
 
 /// The rules decide by their arguments alone: no threads, clocks, I/O, loggers or chance.
@@ -30,6 +31,7 @@ final class RulesPurityTest {
                             Measurements.class,
                             FindingKind.class,
                             Epoch.class,
+                            Members.class,
                             Obstacle.class);
 
     @Test
@@ -42,6 +44,8 @@ final class RulesPurityTest {
                                         Measurements.class.getPackageName(),
                                         FindingKind.class.getPackageName(),
                                         Epoch.class.getPackageName(),
+                                        Members.class.getPackageName(),
+                                        "java.nio.charset",
                                         Obstacle.class.getPackageName(),
                                         "java.lang",
                                         "java.util",

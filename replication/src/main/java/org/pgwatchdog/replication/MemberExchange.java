@@ -1,0 +1,133 @@
+package org.pgwatchdog.replication;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Predicate;
+import org.pgwatchdog.command.time.Task;
+import org.pgwatchdog.command.time.TimeLimit;
+import org.pgwatchdog.command.time.Waits;
+import org.pgwatchdog.replication.member.MemberNode;
+import org.pgwatchdog.replication.membership.Member;
+import org.pgwatchdog.replication.membership.Members;
+
+/// Spreads the members that have taken effect, and installs them on this node. Thread-safe.
+final class MemberExchange {
+    /// How long one round waits for the answers.
+    private static final Duration ANSWER = Duration.ofSeconds(1);
+
+    private static final Duration TURN = Duration.ofSeconds(3);
+
+    private final ClusterServers databases;
+    private final Cluster cluster;
+    private final MemberNode node;
+    private final AtomicBoolean installing = new AtomicBoolean();
+
+    /// What each host has answered to the last question.
+    private final Map<Integer, Members> answers = new ConcurrentSkipListMap<>();
+
+    private final AtomicReference<String> told = new AtomicReference<>("");
+
+    MemberExchange(ClusterServers databases, Cluster cluster, MemberNode node) {
+        this.databases = databases;
+        this.cluster = cluster;
+        this.node = node;
+    }
+
+    MemberNode node() {
+        return node;
+    }
+
+    Members members() {
+        return databases.roster().members();
+    }
+
+    /// Installs members that a majority has stored, unless this node knows later ones.
+    void learn(Members other) {
+        if (other.conflictsWith(members())) {
+            warn(
+                    "the quorum was forced on two groups of hosts, which are now separate clusters (recoveries "
+                            + members().recoveries()
+                            + " and "
+                            + other.recoveries()
+                            + "); stop one of them");
+        }
+        if (!other.supersedes(members())
+                || !Waits.until(
+                        TURN, Duration.ofMillis(10), () -> installing.compareAndSet(false, true))) {
+            return;
+        }
+        try {
+            if (other.supersedes(members())) {
+                node.install(other);
+                databases.use(other);
+            }
+        } catch (IOException e) {
+            warn("could not store the members of the cluster: " + e.getMessage());
+        } finally {
+            installing.set(false);
+        }
+    }
+
+    private void warn(String text) {
+        if (!text.equals(told.getAndSet(text))) {
+            cluster.tell(true, text);
+        }
+    }
+
+    /// Asks the hosts that may know other members. One that is not connected may have removed this node.
+    void keepUp() {
+        var _ = ask(one -> !node.isConnected(one.id()) || !isCurrent(one.id()));
+    }
+
+    /// Asks all hosts, and returns those that have answered, including this one.
+    List<Integer> askAll() {
+        return ask(_ -> true);
+    }
+
+    private List<Integer> ask(Predicate<Member> which) {
+        Members own = members();
+        Map<Integer, Task<Optional<Members>>> questions = new TreeMap<>();
+        own.all().stream()
+                .filter(one -> one.id() != node.id())
+                .filter(which)
+                .forEach(one ->
+                        questions.put(
+                                one.id(),
+                                Task.start("members-exchange", () -> exchange(one, own))));
+        var time = new TimeLimit(ANSWER);
+        List<Integer> answered = new ArrayList<>(List.of(node.id()));
+        questions.forEach((id, question) ->
+                question.await(time.remaining())
+                        .flatMap(answer -> answer)
+                        .ifPresentOrElse(
+                                answer -> {
+                                    answers.put(id, answer);
+                                    answered.add(id);
+                                },
+                                () -> answers.remove(id)));
+        return answered;
+    }
+
+    private Optional<Members> exchange(Member host, Members own) {
+        try {
+            Members answer = node.exchange(host, own);
+            learn(answer);
+            return Optional.of(answer);
+        } catch (IOException _) {
+            return Optional.empty();
+        }
+    }
+
+    /// Whether this host is known to have installed the same members as this node.
+    boolean isCurrent(int id) {
+        return id == node.id() || members().equals(answers.get(id));
+    }
+}

@@ -1,0 +1,289 @@
+package org.pgwatchdog.replication;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeSet;
+import java.util.function.Function;
+import java.util.function.IntFunction;
+import java.util.stream.Stream;
+import org.pgwatchdog.command.time.Task;
+import org.pgwatchdog.command.time.TimeLimit;
+import org.pgwatchdog.command.time.Waits;
+import org.pgwatchdog.replication.epoch.FullRecord;
+import org.pgwatchdog.replication.member.MemberChanges;
+import org.pgwatchdog.replication.member.MemberNode;
+import org.pgwatchdog.replication.membership.Member;
+import org.pgwatchdog.replication.membership.Member.Stage;
+import org.pgwatchdog.replication.membership.Members;
+import org.pgwatchdog.replication.rules.ClusterRecord;
+import org.pgwatchdog.replication.rules.ClusterView;
+import org.pgwatchdog.replication.rules.Report;
+import org.pgwatchdog.replication.rules.SynchronousMode;
+import org.pgwatchdog.replication.step.StepFailure;
+
+/// Begins changes of the members, and takes them through their stages (docs/development/adr/0015-stored-members.md). The stage is in
+/// the cluster record, so a new leader continues where the last one has stopped.
+final class MemberKeeper implements MemberChanges {
+    private static final Duration PAUSE = Duration.ofMillis(100);
+
+    /// How long a request waits until the previous step has taken effect everywhere.
+    private static final Duration SETTLING = Duration.ofSeconds(5);
+
+    /// A joining member has caught up if it replays the primary's current WAL within this time.
+    private static final Duration CATCH_UP = Duration.ofSeconds(1);
+
+    /// The pause after a switchover that has not moved the primary, because each attempt can end sessions.
+    private static final Duration SWITCHOVER_AGAIN = Duration.ofSeconds(20);
+
+    private final ClusterServers databases;
+    private final Cluster cluster;
+    private final MemberExchange exchange;
+    private final MemberNode node;
+    private final Function<Order, Reply> orders;
+    private volatile TimeLimit untilSwitchover = new TimeLimit(Duration.ZERO);
+
+    /// @param orders carries out an operator's order
+    MemberKeeper(
+            ClusterServers databases,
+            Cluster cluster,
+            MemberExchange exchange,
+            Function<Order, Reply> orders) {
+        this.databases = databases;
+        this.cluster = cluster;
+        this.exchange = exchange;
+        this.node = exchange.node();
+        this.orders = orders;
+    }
+
+    @Override
+    public Members exchange(Members ofSender) {
+        exchange.learn(ofSender);
+        return exchange.members();
+    }
+
+    @Override
+    public void consult() {
+        confirmOwnCopy();
+        var _ = exchange.askAll();
+    }
+
+    @Override
+    public void force(List<Integer> kept) throws StepFailure {
+        new ForcedQuorum(databases, cluster, exchange, orders).run(kept);
+    }
+
+    @Override
+    public Member add(String host, int port, IntFunction<String> name) throws StepFailure {
+        Members members = awaitTurn();
+        Member known =
+                members.all().stream()
+                        .filter(one -> one.host().equalsIgnoreCase(host) && one.port() == port)
+                        .findFirst()
+                        .orElse(null);
+        if (known != null) {
+            require(known.is(Stage.JOINING), host + " is already a member; remove it first");
+            return known;
+        }
+        require(
+                members.nextId() < Members.IDS,
+                "the cluster has used all " + Members.IDS + " node numbers");
+        Members next = members.adding(host, port, name.apply(members.nextId()));
+        request(members, next);
+        return next.all().getLast();
+    }
+
+    @Override
+    public void remove(int id) throws StepFailure {
+        Members members = awaitTurn();
+        Member member =
+                members.find(id)
+                        .orElseThrow(() -> StepFailure.of("node " + id + " is not a member"));
+        if (member.is(Stage.JOINING)) {
+            request(members, members.dropping(id));
+        } else if (member.is(Stage.ACTIVE)) {
+            Members next = members.moving(List.of(id), Stage.DRAINING);
+            int remaining =
+                    next.ids(one -> one.isEligible() && databases.limits().isEligible(one.id()))
+                            .size();
+            require(remaining > 0, "no other member could be the primary");
+            require(
+                    remaining > 1 || databases.limits().synchronous() != SynchronousMode.STRICT,
+                    "replication_synchronous = strict needs a standby, and none would remain");
+            require(
+                    next.moving(next.ids(one -> one.is(Stage.DRAINING)), Stage.LOSING_VOTE)
+                            .isQuorum(present()),
+                    "too few of the remaining members are running; start them, or remove the failed ones first");
+            request(members, next);
+        }
+    }
+
+    private Members awaitTurn() throws StepFailure {
+        require(
+                databases.records().known().epoch().isStored(),
+                "a change of the members needs replication_synchronous, and this release on all nodes");
+        require(
+                exchange.members().isStored()
+                        || node.acceptors().size() == exchange.members().all().size(),
+                "the members of a cluster with a witness cannot be changed");
+        var time = new TimeLimit(SETTLING);
+        do {
+            Members members = exchange.members();
+            if (isSettled(members) && !members.isJoint()) {
+                return members;
+            }
+        } while (!time.spent() && Waits.sleep(PAUSE));
+        throw StepFailure.of(
+                "the members cannot be changed during an election, a pause, maintenance mode, or another change of the voters");
+    }
+
+    private void request(Members from, Members next) throws StepFailure {
+        require(
+                store(from, next),
+                "the cluster has not confirmed the change, which may still take effect; repeat the command");
+    }
+
+    private static void require(boolean condition, String otherwise) throws StepFailure {
+        if (!condition) {
+            throw StepFailure.of(otherwise);
+        }
+    }
+
+    /// Does what is due in the background. Returns at once.
+    void look() {
+        boolean _ =
+                Task.tryRun(
+                        "members",
+                        1,
+                        () -> {
+                            exchange.keepUp();
+                            confirmOwnCopy();
+                        });
+        if (cluster.leads() && exchange.members().isStored()) {
+            boolean _ = Task.tryRun("members-change", 1, this::proceed);
+        }
+    }
+
+    /// The writer of a change may have failed before it told anybody. Another write either completes that change or discards it.
+    private void confirmOwnCopy() {
+        if (databases.records().known().members().supersedes(exchange.members())) {
+            FullRecord _ = databases.records().change(ClusterRecord.NONE, current -> current);
+        }
+    }
+
+    private void proceed() {
+        Members members = exchange.members();
+        if (!isSettled(members)) {
+            return;
+        }
+        ClusterView view = cluster.view();
+        for (int id : new TreeSet<>(view.attached())) {
+            if (!members.has(id) && id != view.primary()) {
+                Optional<String> _ = cluster.setAttached(id, false);
+            }
+        }
+        if (!members.isComplete()) {
+            List<Integer> present = present();
+            // Even an unconfirmed write could make later ones depend on members that are absent.
+            nextStages(members, view.primary())
+                    .filter(next -> members.isQuorum(present) && next.isQuorum(present))
+                    .findFirst()
+                    .ifPresentOrElse(
+                            next -> {
+                                boolean _ = store(members, next);
+                            },
+                            () -> movePrimary(members, view.primary()));
+        }
+    }
+
+    /// Only when this leader has been elected by the current voters can no earlier ones elect another leader.
+    private boolean isSettled(Members members) {
+        ClusterView view = cluster.view();
+        return node.leadsIn(members.generation())
+                && view.inTouch()
+                && !view.paused()
+                && !cluster.isInMaintenance();
+    }
+
+    /// The members that answer now, and have installed the current generation.
+    private List<Integer> present() {
+        return exchange.askAll().stream()
+                .filter(id -> exchange.isCurrent(id) && node.isConnected(id))
+                .toList();
+    }
+
+    private Stream<Members> nextStages(Members members, int primary) {
+        if (members.isJoint()) {
+            return Stream.of(members.finished());
+        }
+        FullRecord record = databases.records().known();
+        List<Integer> drained =
+                members.ids(one ->
+                        one.is(Stage.DRAINING)
+                                && !record.reliesOn(one.id())
+                                && one.id() != primary);
+        List<Integer> ready =
+                members.ids(one ->
+                        one.is(Stage.JOINING)
+                                && node.isConnected(one.id())
+                                && hasCaughtUp(one.id(), primary));
+        return Stream.of(
+                        members.moving(ready, Stage.GAINING_VOTE),
+                        members.moving(drained, Stage.LOSING_VOTE))
+                .filter(Members::isJoint);
+    }
+
+    private boolean hasCaughtUp(int standby, int primary) {
+        if (primary < 0 || !databases.look(standby).streamsFrom(primary)) {
+            return false;
+        }
+        Report goal = databases.look(primary);
+        return goal.is(Report.State.PRIMARY)
+                && Waits.until(
+                        CATCH_UP,
+                        PAUSE,
+                        () -> {
+                            Report now = databases.look(standby);
+                            return now.streamsFrom(primary) && now.lagBehind(goal) == 0;
+                        });
+    }
+
+    private void movePrimary(Members members, int primary) {
+        if (members.find(primary).filter(one -> one.is(Stage.DRAINING)).isPresent()
+                && untilSwitchover.spent()) {
+            Reply reply = orders.apply(Order.of(Order.Kind.SWITCH_OVER, -1));
+            untilSwitchover = new TimeLimit(SWITCHOVER_AGAIN);
+            if (!reply.succeeded()) {
+                cluster.tell(
+                        true,
+                        "node "
+                                + primary
+                                + " cannot be removed yet, because it has the primary: "
+                                + reply.failure());
+            }
+        }
+    }
+
+    /// The members and the synchronous standbys are in one record, so no member can leave while commits depend on it.
+    private boolean store(Members from, Members next) {
+        List<Integer> leaving =
+                from.voters().stream().filter(id -> !next.voters().contains(id)).toList();
+        FullRecord stored =
+                databases
+                        .records()
+                        .change(
+                                databases.records().local(),
+                                current -> {
+                                    boolean isExpected =
+                                            current.members()
+                                                    .equals(from.isStored() ? from : Members.NONE);
+                                    return isExpected
+                                                    && current.epoch().isStored()
+                                                    && leaving.stream().noneMatch(current::reliesOn)
+                                            ? current.withMembers(next)
+                                            : current;
+                                });
+        exchange.keepUp();
+        return stored.members().equals(next);
+    }
+}

@@ -1,0 +1,109 @@
+package org.pgwatchdog.replication;
+
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.pgwatchdog.replication.membership.Member;
+import org.pgwatchdog.replication.membership.Members;
+import org.pgwatchdog.replication.rules.FailoverLimits;
+
+/// The backends that replication manages now. They are the configured ones until the cluster stores its members. Thread-safe.
+final class Roster {
+    /// From this number of hosts on, `setup` has two standbys confirm each commit.
+    private static final int HOSTS_FOR_TWO_CONFIRMATIONS = 5;
+
+    private final Version configured;
+    private volatile Version current;
+
+    /// The settings that follow from one generation of the members.
+    record Version(Members members, ReplicationPlan plan, FailoverLimits limits) {
+        /// The limits for the choice of the synchronous standbys, which excludes the members that are leaving.
+        FailoverLimits limitsForCommits() {
+            Map<Integer, Integer> ranks = new TreeMap<>(limits.ranks());
+            members.ids(one -> !one.isEligible()).forEach(id -> ranks.put(id, 0));
+            return with(limits, ranks, limits.confirmations());
+        }
+    }
+
+    Roster(ReplicationPlan plan, FailoverLimits limits) {
+        List<Member> hosts =
+                plan.members().stream()
+                        .map(one ->
+                                new Member(
+                                        one.backend(),
+                                        one.host(),
+                                        one.port(),
+                                        one.name(),
+                                        Member.Stage.ACTIVE))
+                        .toList();
+        this.configured = new Version(Members.configured(hosts), plan, limits);
+        this.current = configured;
+    }
+
+    Version current() {
+        return current;
+    }
+
+    Members members() {
+        return current.members();
+    }
+
+    ReplicationPlan plan() {
+        return current.plan();
+    }
+
+    FailoverLimits limits() {
+        return current.limits();
+    }
+
+    void use(Members members) {
+        current = new Version(members, planOf(members), limitsOf(members));
+    }
+
+    private ReplicationPlan planOf(Members members) {
+        ReplicationPlan plan = configured.plan();
+        return new ReplicationPlan(
+                members.all().stream().map(Roster::serverOf).toList(),
+                plan.user(),
+                plan.password(),
+                plan.options(),
+                plan.slotLimit(),
+                plan.autoCopy(),
+                plan.slotPolicy());
+    }
+
+    static ReplicationPlan.Member serverOf(Member member) {
+        return new ReplicationPlan.Member(member.id(), member.host(), member.port(), member.name());
+    }
+
+    /// The number of confirming standbys follows the size of the cluster, unless the operator has chosen an unusual one.
+    private FailoverLimits limitsOf(Members members) {
+        FailoverLimits limits = configured.limits();
+        Map<Integer, Integer> ranks = new TreeMap<>();
+        members.all().forEach(one -> ranks.put(one.id(), rankOf(one, limits.rankOf(one.id()))));
+        boolean isUsual = limits.confirmations() == usualConfirmations(configured.members());
+        return with(limits, ranks, isUsual ? usualConfirmations(members) : limits.confirmations());
+    }
+
+    /// A draining member comes last, but it can be the only one that has all commits.
+    private static int rankOf(Member member, int configured) {
+        if (member.is(Member.Stage.DRAINING)) {
+            return Math.min(configured, 1);
+        }
+        return member.isEligible() && configured > 0 ? configured + 1 : 0;
+    }
+
+    private static FailoverLimits with(
+            FailoverLimits limits, Map<Integer, Integer> ranks, int confirmations) {
+        return new FailoverLimits(
+                limits.maxLossBytes(),
+                limits.stallTimeout(),
+                limits.synchronous(),
+                ranks,
+                confirmations);
+    }
+
+    private static int usualConfirmations(Members members) {
+        return members.ids(Member::isEligible).size() >= HOSTS_FOR_TWO_CONFIRMATIONS ? 2 : 1;
+    }
+}

@@ -1,0 +1,28 @@
+package org.pgwatchdog.replication.member;
+
+import java.util.List;
+import java.util.function.IntFunction;
+import org.pgwatchdog.replication.membership.Member;
+import org.pgwatchdog.replication.membership.Members;
+import org.pgwatchdog.replication.step.StepFailure;
+
+/// The changes of a cluster's members. Thread-safe. Each call blocks, with a limit.
+public interface MemberChanges {
+    /// Has this leader add a host, which gets its vote when it has caught up. A repeated request returns the same member.
+    ///
+    /// @param name returns the `application_name` for a backend number
+    Member add(String host, int port, IntFunction<String> name) throws StepFailure;
+
+    /// Has this leader begin the removal of a member. Whichever node leads completes it.
+    void remove(int id) throws StepFailure;
+
+    /// Continues with these members, which include this node, although they are no majority. The operator must have made sure that the
+    /// other hosts are down. A repeated request completes an interrupted one.
+    void force(List<Integer> kept) throws StepFailure;
+
+    /// Answers [MemberNode#exchange].
+    Members exchange(Members ofSender);
+
+    /// Asks all hosts for their members. A node that has started must not lead before this has returned.
+    void consult();
+}

@@ -1,0 +1,37 @@
+package org.pgwatchdog.replication.member;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.SortedMap;
+import org.pgwatchdog.replication.RecordMember;
+import org.pgwatchdog.replication.membership.Member;
+import org.pgwatchdog.replication.membership.Members;
+
+/// What a change of the members needs from the local node. Thread-safe. Each call may block, with a limit.
+public interface MemberNode {
+    /// The number of this node.
+    int id();
+
+    /// The members that [#install] has last stored, also in an earlier process; [Members#NONE] if there are none.
+    Members installed();
+
+    /// Stores these members durably, and applies them to the core and to the connections. A node that is not among them stops.
+    void install(Members members) throws IOException;
+
+    /// Sends this node's members to a host, and returns those that it has afterwards. A host answers even if the sender is no member.
+    ///
+    /// @throws IOException also if the host runs a release that cannot store members
+    Members exchange(Member host, Members own) throws IOException;
+
+    /// Whether the core has a connection with this node, or is this node.
+    boolean isConnected(int node);
+
+    /// The keepers of the cluster record, by node number. A witness store has a number that no node has.
+    SortedMap<Integer, RecordMember> acceptors();
+
+    /// Whether this node holds the lease in a term of this generation.
+    boolean leadsIn(long generation);
+
+    /// The longest time for which a host can keep a lease, a permit or an address after it has lost the majority.
+    Duration expiry();
+}

@@ -1,0 +1,142 @@
+package org.pgwatchdog.replication.membership;
+
+import java.util.Collection;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.pgwatchdog.replication.membership.Member.Stage;
+
+/// The members of a cluster, as one version of the cluster record stores them (docs/development/adr/0015-stored-members.md).
+///
+/// @param generation increases with each change; zero for the hosts of the configuration files
+/// @param nextId the number of the next host that joins
+/// @param recoveries the IDs of all forced changes, the oldest first
+/// @param all ordered by their numbers
+public record Members(long generation, int nextId, List<String> recoveries, List<Member> all) {
+    /// The value in the record of a cluster that has never changed its members.
+    public static final Members NONE = new Members(0, 0, List.of(), List.of());
+
+    /// Pgpool-II has this many backend numbers.
+    public static final int IDS = 128;
+
+    /// A forced change skips this many generations, because the lost hosts may have made changes of which no survivor knows.
+    private static final long SKIPPED_BY_FORCE = 1000;
+
+    public Members {
+        recoveries = List.copyOf(recoveries);
+        all = all.stream().sorted(Comparator.comparingInt(Member::id)).toList();
+    }
+
+    /// The members of a cluster before its first change.
+    public static Members configured(List<Member> hosts) {
+        return new Members(
+                0, hosts.stream().mapToInt(Member::id).max().orElse(-1) + 1, List.of(), hosts);
+    }
+
+    public boolean isStored() {
+        return generation > 0;
+    }
+
+    public Optional<Member> find(int id) {
+        return all.stream().filter(one -> one.id() == id).findFirst();
+    }
+
+    public boolean has(int id) {
+        return find(id).isPresent();
+    }
+
+    /// The numbers of the members that meet a condition.
+    public List<Integer> ids(Predicate<Member> condition) {
+        return all.stream().filter(condition).map(Member::id).toList();
+    }
+
+    public List<Integer> voters() {
+        return ids(one -> !one.is(Stage.JOINING) && !one.is(Stage.LOSING_VOTE));
+    }
+
+    /// The voters before the change that is in progress; the same as [#voters] if there is none.
+    public List<Integer> formerVoters() {
+        return ids(one -> !one.is(Stage.JOINING) && !one.is(Stage.GAINING_VOTE));
+    }
+
+    /// Whether the voters are changing, so that two majorities must agree.
+    public boolean isJoint() {
+        return !voters().equals(formerVoters());
+    }
+
+    /// Whether no member is joining or leaving.
+    public boolean isComplete() {
+        return all.stream().allMatch(one -> one.is(Stage.ACTIVE));
+    }
+
+    /// Whether these members can decide for the cluster.
+    public boolean isQuorum(Collection<Integer> ids) {
+        return Stream.of(voters(), formerVoters())
+                .allMatch(voters ->
+                        voters.stream().filter(ids::contains).count() * 2 > voters.size());
+    }
+
+    /// Whether these members have replaced the others. A forced change replaces all that the lost hosts have decided among themselves.
+    public boolean supersedes(Members other) {
+        return recoveries.equals(other.recoveries)
+                ? generation > other.generation
+                : descendsFrom(other);
+    }
+
+    /// Whether both have a forced change that the other lacks, so that only an operator can choose between them.
+    public boolean conflictsWith(Members other) {
+        return !descendsFrom(other) && !other.descendsFrom(this);
+    }
+
+    /// Whether these members have gone through all forced changes of the others.
+    public boolean descendsFrom(Members other) {
+        return Collections.indexOfSubList(recoveries, other.recoveries) == 0;
+    }
+
+    /// The next generation, with a new member that has the number [#nextId].
+    public Members adding(String host, int port, String name) {
+        var joining = new Member(nextId, host, port, name, Stage.JOINING);
+        return new Members(
+                generation + 1,
+                nextId + 1,
+                recoveries,
+                Stream.concat(all.stream(), Stream.of(joining)).toList());
+    }
+
+    /// The next generation, in which these members are in another stage.
+    public Members moving(Collection<Integer> ids, Stage stage) {
+        return next(all.stream().map(one -> ids.contains(one.id()) ? one.in(stage) : one));
+    }
+
+    /// The next generation, without a member that has no vote.
+    public Members dropping(int id) {
+        return next(all.stream().filter(one -> one.id() != id));
+    }
+
+    /// The next generation, in which only the new voters decide.
+    public Members finished() {
+        return next(
+                all.stream()
+                        .filter(one -> !one.is(Stage.LOSING_VOTE))
+                        .map(one -> one.is(Stage.GAINING_VOTE) ? one.in(Stage.ACTIVE) : one));
+    }
+
+    /// The members after an operator has declared all others lost.
+    public Members forcedTo(Collection<Integer> kept, String recovery) {
+        return new Members(
+                generation + SKIPPED_BY_FORCE,
+                nextId,
+                Stream.concat(recoveries.stream(), Stream.of(recovery)).toList(),
+                all.stream()
+                        .filter(one -> kept.contains(one.id()))
+                        .map(one -> one.in(Stage.ACTIVE))
+                        .toList());
+    }
+
+    private Members next(Stream<Member> members) {
+        return new Members(generation + 1, nextId, recoveries, members.toList());
+    }
+}

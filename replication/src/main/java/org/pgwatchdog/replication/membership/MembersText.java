@@ -1,0 +1,112 @@
+package org.pgwatchdog.replication.membership;
+
+import java.nio.charset.StandardCharsets;
+import java.util.HexFormat;
+import java.util.Map;
+import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/// The text of [Members] in the cluster record: the generation, the next number, the recoveries and each member, separated by commas.
+/// Names are written in hexadecimal, because a field of the record has only letters, digits, commas and hyphens.
+public final class MembersText {
+    private static final Pattern HEAD =
+            Pattern.compile("([1-9][0-9]{0,8}),([0-9]{1,3}),([0-9a-f-]*),(.+)");
+    private static final Pattern MEMBER =
+            Pattern.compile("([0-9]{1,3})-([JGADL])-([0-9]{1,5})-([0-9a-f]+)-([0-9a-f]+)");
+
+    /// The letter of each [Member.Stage].
+    private static final Map<Member.Stage, String> LETTERS =
+            Map.of(
+                    Member.Stage.JOINING,
+                    "J",
+                    Member.Stage.GAINING_VOTE,
+                    "G",
+                    Member.Stage.ACTIVE,
+                    "A",
+                    Member.Stage.DRAINING,
+                    "D",
+                    Member.Stage.LOSING_VOTE,
+                    "L");
+
+    private MembersText() {}
+
+    public static String format(Members members) {
+        return members.generation()
+                + ","
+                + members.nextId()
+                + ","
+                + String.join("-", members.recoveries())
+                + ","
+                + members.all().stream().map(MembersText::textOf).collect(Collectors.joining(","));
+    }
+
+    private static String textOf(Member one) {
+        return one.id()
+                + "-"
+                + LETTERS.get(one.stage())
+                + "-"
+                + one.port()
+                + "-"
+                + encoded(one.host())
+                + "-"
+                + encoded(one.name());
+    }
+
+    /// Reads the result of [#format].
+    ///
+    /// @throws IllegalArgumentException for any other text
+    public static Members parse(String text) {
+        Matcher head = matching(HEAD, text);
+        var members =
+                new Members(
+                        Long.parseLong(head.group(1)),
+                        Integer.parseInt(head.group(2)),
+                        Stream.of(head.group(3).split("-", -1))
+                                .filter(id -> !id.isEmpty())
+                                .toList(),
+                        Stream.of(head.group(4).split(",", -1))
+                                .map(MembersText::memberOf)
+                                .toList());
+        int distinct = Set.copyOf(members.ids(one -> one.id() < members.nextId())).size();
+        if (members.nextId() > Members.IDS
+                || distinct != members.all().size()
+                || !members.isQuorum(members.ids(_ -> true))) {
+            throw new IllegalArgumentException("the members have invalid numbers, or no voters");
+        }
+        return members;
+    }
+
+    private static Member memberOf(String text) {
+        Matcher member = matching(MEMBER, text);
+        Member.Stage stage =
+                Stream.of(Member.Stage.values())
+                        .filter(one -> member.group(2).equals(LETTERS.get(one)))
+                        .findFirst()
+                        .orElseThrow();
+        return new Member(
+                Integer.parseInt(member.group(1)),
+                decoded(member.group(4)),
+                Integer.parseInt(member.group(3)),
+                decoded(member.group(5)),
+                stage);
+    }
+
+    private static Matcher matching(Pattern pattern, String text) {
+        Matcher matcher = pattern.matcher(text);
+        if (!matcher.matches()) {
+            throw new IllegalArgumentException("the list of members is malformed");
+        }
+        return matcher;
+    }
+
+    private static String encoded(String name) {
+        return HexFormat.of().formatHex(name.getBytes(StandardCharsets.UTF_8));
+    }
+
+    private static String decoded(String digits) {
+        return new String(HexFormat.of().parseHex(digits), StandardCharsets.UTF_8);
+    }
+}

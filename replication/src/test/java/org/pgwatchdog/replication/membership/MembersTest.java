@@ -1,0 +1,79 @@
+package org.pgwatchdog.replication.membership;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.pgwatchdog.replication.epoch.FullCopy;
+import org.pgwatchdog.replication.epoch.FullRecord;
+import org.pgwatchdog.replication.rules.RecordCopy;
+
+class MembersTest {
+    private static final Members THREE =
+            Members.configured(
+                    Stream.of(0, 1, 2)
+                            .map(id ->
+                                    new Member(
+                                            id,
+                                            "pg" + id,
+                                            5432,
+                                            "backend" + id,
+                                            Member.Stage.ACTIVE))
+                            .toList());
+
+    @Test
+    void theRecordStoresAnyNameAndEveryStage() {
+        for (Member.Stage stage : Member.Stage.values()) {
+            Members members =
+                    THREE.forcedTo(List.of(0, 2), "a1")
+                            .forcedTo(List.of(2), "b2")
+                            .adding("pg-3.example.org", 5433, "Zürich, 'a'=b")
+                            .moving(List.of(3), stage);
+            FullCopy copy =
+                    FullCopy.proposal(
+                            new RecordCopy.Ballot(7, 1), FullRecord.NONE.withMembers(members));
+
+            assertThat(FullCopy.parse(copy.format())).hasValue(copy);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "",
+                "1,1,,",
+                "0,1,,0-A-1-61-61",
+                "1,1,,1-A-1-61-61",
+                "1,1,,0-J-1-61-61",
+                "1,1,,0-A-1-6-61",
+                "1,200,,0-A-1-61-61",
+                "1,1,,0-A-1-61-61,0-A-1-62-62"
+            })
+    void aDamagedListIsRefused(String text) {
+        assertThatIllegalArgumentException().isThrownBy(() -> MembersText.parse(text));
+    }
+
+    @Test
+    void aNumberIsNeverGivenTwice() {
+        Members again =
+                THREE.adding("pg3", 5432, "backend3").dropping(3).adding("pg3", 5432, "backend4");
+
+        assertThat(again.ids(_ -> true)).containsExactly(0, 1, 2, 4);
+    }
+
+    @Test
+    void aForcedChangeReplacesLaterPlannedOnesButNotAnotherForcedOne() {
+        Members forced = THREE.forcedTo(List.of(0), "a1");
+        Members rival = THREE.forcedTo(List.of(1), "b2");
+        var planned = new Members(forced.generation() + 1, 3, List.of(), THREE.all());
+
+        assertThat(forced.supersedes(planned)).isTrue();
+        assertThat(planned.supersedes(forced) || planned.conflictsWith(forced)).isFalse();
+        assertThat(forced.conflictsWith(rival)).isTrue();
+        assertThat(forced.supersedes(rival) || rival.supersedes(forced)).isFalse();
+    }
+}
