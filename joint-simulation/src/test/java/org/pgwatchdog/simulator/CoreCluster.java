@@ -15,6 +15,7 @@ import org.pgwatchdog.core.effect.Effect;
 import org.pgwatchdog.core.event.Event;
 import org.pgwatchdog.core.model.ClusterSnapshot;
 import org.pgwatchdog.core.model.MonotonicTime;
+import org.pgwatchdog.core.model.NodeAddress;
 import org.pgwatchdog.core.model.PoolConfig;
 import org.pgwatchdog.core.model.VoterMemory;
 import org.pgwatchdog.core.model.WatchdogConfig;
@@ -37,6 +38,7 @@ public final class CoreCluster {
 
     private final SafetyRules rules;
     private final SimCluster cluster;
+    private int founders = Integer.MAX_VALUE;
     private final Function<Node, Consumer<Effect>> drivers;
 
     /// The repair for each host that is cut off from the witness store.
@@ -126,8 +128,42 @@ public final class CoreCluster {
         Node node =
                 new Node(
                         cluster.host(config.localId().value()),
-                        SimulatedCore.with(rules).make(config, firstCommandId, memory));
+                        SimulatedCore.with(rules).make(asInFiles(config), firstCommandId, memory));
         return SimulatedCore.watched(node.core, node::stepped);
+    }
+
+    /// Leaves all later hosts out of the configuration files of the first ones.
+    public void foundedBy(int count) {
+        founders = count;
+        setVoters(count);
+    }
+
+    /// Tells the check of the address how many nodes vote now.
+    public void setVoters(int count) {
+        cluster.storedVoters = count;
+    }
+
+    public NodeAddress addressOf(int id) {
+        return cluster.plan.configs().get(id).localAddress();
+    }
+
+    private WatchdogConfig asInFiles(WatchdogConfig config) {
+        return new WatchdogConfig(
+                config.localId(),
+                config.nodes().stream()
+                        .limit(Math.max(founders, config.localId().value() + 1))
+                        .toList(),
+                config.priority(),
+                config.mayLead(),
+                config.delegateIp(),
+                config.nodeName(),
+                config.pgpoolVersion(),
+                config.halfVotes(),
+                config.membership(),
+                config.failover(),
+                config.poolConfig(),
+                config.escalationPatience(),
+                config.lease());
     }
 
     /// One process of a node.

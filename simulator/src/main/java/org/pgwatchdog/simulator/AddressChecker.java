@@ -107,6 +107,8 @@ final class AddressChecker {
             return false;
         }
         int store = cluster.witnessStore.isReachedBy(host) ? 1 : 0;
-        return cluster.peersOf(host) + store < cluster.plan.standbysNeeded();
+        int needed =
+                cluster.storedVoters > 0 ? cluster.storedVoters / 2 : cluster.plan.standbysNeeded();
+        return cluster.peersOf(host) + store < needed;
     }
 }

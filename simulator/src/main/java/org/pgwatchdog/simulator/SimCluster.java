@@ -31,6 +31,10 @@ final class SimCluster {
                     .plusSeconds(5);
 
     final ClusterPlan plan;
+
+    /// The number of voters in a cluster that stores its members; otherwise zero.
+    int storedVoters;
+
     final SimulatedCore.Maker coreMaker;
     final VirtualScheduler timeline;
     final Trace trace;

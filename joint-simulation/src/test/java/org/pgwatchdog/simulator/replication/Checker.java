@@ -9,6 +9,10 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 import org.pgwatchdog.replication.epoch.Epoch;
+import org.pgwatchdog.replication.epoch.FullCopy;
+import org.pgwatchdog.replication.epoch.FullRecord;
+import org.pgwatchdog.replication.epoch.Promotions;
+import org.pgwatchdog.replication.membership.Members;
 import org.pgwatchdog.replication.rules.ClusterRecord;
 import org.pgwatchdog.replication.rules.RecordCopy;
 import org.pgwatchdog.replication.rules.Report;
@@ -29,6 +33,7 @@ final class Checker {
     static final String LOST_CHANGE = "a change of the cluster record is lost";
     static final String TWO_WRITERS = "two servers accept writes";
     static final String FALSE_ALARM = "a server is wrongly taken for restored or cloned";
+    static final String RELIES_ON_A_FORMER_MEMBER = "commits depend on a host that has no vote";
     static final String NOT_WELL = "not well after the faults";
     static final String SLOT_GROWS = "a slot grows without limit";
 
@@ -85,7 +90,9 @@ final class Checker {
 
     private long acknowledgedAt;
     private ClusterRecord lastRecord = ClusterRecord.NONE;
-    private Epoch lastEpoch = Epoch.NONE;
+    private Promotions lastPromotions = Promotions.NONE;
+    private Members lastMembers = Members.NONE;
+    private final Map<Long, Members> generations = new TreeMap<>();
 
     Checker(World world, Branch first) {
         this.world = world;
@@ -327,7 +334,8 @@ final class Checker {
     }
 
     void keeperAsksToAttach(int backend) {
-        if (world.now() - recordedAt.getOrDefault(backend, world.now()) > LOOK) {
+        if (world.now() - recordedAt.getOrDefault(backend, world.now()) > LOOK
+                && storedRecord().orElse(lastRecord).detached().contains(backend)) {
             throw new Complaint(OPERATOR_OVERRULED, "backend " + backend + " is to be attached");
         }
     }
@@ -413,17 +421,61 @@ final class Checker {
 
     /// The record that a majority has with the same ballot.
     Optional<ClusterRecord> storedRecord() {
-        List<RecordCopy> copies = world.hosts.stream().map(host -> host.copy.base()).toList();
-        return copies.stream()
-                .filter(copy -> copy.record().isInUse())
+        return storedVersion().map(FullRecord::base);
+    }
+
+    /// Hosts that have left keep earlier versions, which must not count.
+    private Optional<FullRecord> storedVersion() {
+        return world.hosts.stream()
+                .map(host -> host.copy)
                 .filter(copy ->
-                        RecordCopy.isMajority(
-                                copies.stream()
-                                        .filter(it -> it.accepted().equals(copy.accepted()))
-                                        .count(),
-                                copies.size()))
-                .map(RecordCopy::record)
-                .findFirst();
+                        copy.record().base().isInUse()
+                                && !lastMembers.supersedes(copy.record().members()))
+                .filter(this::isOnMajority)
+                .map(FullCopy::record)
+                .reduce((one, other) -> other.members().supersedes(one.members()) ? other : one);
+    }
+
+    private boolean isOnMajority(FullCopy copy) {
+        Members members = copy.record().members();
+        Predicate<Integer> holds =
+                id -> world.hosts.get(id).copy.accepted().equals(copy.accepted());
+        if (members.isStored()) {
+            return members.isQuorum(members.ids(one -> holds.test(one.id())));
+        }
+        int keepers = Math.max(world.founders, 3);
+        int holders = 0;
+        for (int id = 0; id < keepers; id++) {
+            holders += holds.test(id) ? 1 : 0;
+        }
+        return RecordCopy.isMajority(holders, keepers);
+    }
+
+    /// The latest members that have taken effect.
+    Members lastMembers() {
+        return lastMembers;
+    }
+
+    /// All nodes must get the same members for each generation.
+    void installed(Members members) {
+        Members first = generations.computeIfAbsent(members.generation(), _ -> members);
+        if (!first.equals(members)) {
+            throw new Complaint(LOST_CHANGE, members + " instead of " + first);
+        }
+    }
+
+    /// An operator accepts the loss of the commits that none of these servers has.
+    void acceptsLossBeyond(List<SimPostgres> survivors) {
+        if (survivors.stream().noneMatch(this::hasAllCommits)) {
+            tampered = true;
+            long end =
+                    survivors.stream()
+                            .filter(one -> current.isOrFollows(one.branch))
+                            .mapToLong(one -> one.end)
+                            .max()
+                            .orElse(0);
+            branches.forEach(branch -> branch.waiveBeyond(current.positionOf(end)));
+        }
     }
 
     /// The latest version that has taken effect.
@@ -432,7 +484,7 @@ final class Checker {
     }
 
     Epoch lastEpoch() {
-        return lastEpoch;
+        return lastPromotions.epoch();
     }
 
     /// Whether this server was restored, and has not caught up since.
@@ -452,14 +504,15 @@ final class Checker {
             world.faults.criticalMoment();
         }
         if (!record.equals(lastRecord)) {
-            lastEpoch =
-                    world.hosts.stream()
-                            .filter(host -> host.record().equals(record))
-                            .findFirst()
-                            .orElseThrow()
-                            .copy
-                            .record()
-                            .epoch();
+            FullRecord version = storedVersion().orElseThrow();
+            lastPromotions = version.promotions();
+            lastMembers = version.members();
+            if (lastMembers.isStored()) {
+                world.cluster.cores.setVoters(lastMembers.voters().size());
+            }
+            if (lastMembers.isStored() && !lastMembers.voters().containsAll(record.standbys())) {
+                throw new Complaint(RELIES_ON_A_FORMER_MEMBER, record.toString());
+            }
         }
         lastRecord = record;
     }
@@ -578,6 +631,19 @@ final class Checker {
         return branches.stream().filter(one -> one.number == database.branch.number).count() > 1;
     }
 
+    /// A standby can have received a timeline that a failover abandons, and be promoted later. No node can tell that timeline from
+    /// another one with the same ID.
+    private boolean continuesAbandonedTimeline(SimPostgres primary, SimPostgres writer) {
+        Promotions.End end = lastPromotions.superseded().get(writer.id);
+        return writer.isolated
+                && end != null
+                && branches.stream()
+                        .anyMatch(one ->
+                                one.number > end.timeline()
+                                        && primary.branch.isOrFollows(one)
+                                        && writer.branch.isOrFollows(one));
+    }
+
     /// A trouble excuses nothing unless it is so.
     private boolean isTrue(Trouble trouble, SimPostgres database, SimPostgres primary) {
         boolean diverged = !primary.has(database.branch, database.end);
@@ -588,8 +654,10 @@ final class Checker {
             case REWIND_FAILED -> database.damaged && !world.plan.autoCopy();
             case COPY_FAILED -> failedCopies.contains(database.id) && !world.plan.standard();
             case SECOND_PRIMARY, AHEAD_OF_PRIMARY ->
-                    diverged
-                            && (isTwin(database) || database.branch.number > primary.branch.number);
+                    (diverged
+                                    && (isTwin(database)
+                                            || database.branch.number > primary.branch.number))
+                            || continuesAbandonedTimeline(primary, database);
             case HAS_LOST_COMMITS -> diverged && !hasAllCommits(primary);
             case NOT_STREAMING -> diverged && isTwin(database);
             default -> false;

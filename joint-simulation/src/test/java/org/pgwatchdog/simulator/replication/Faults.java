@@ -374,6 +374,9 @@ final class Faults {
     }
 
     void powerOn(SimPostgres database) {
+        if (!database.host.installed) {
+            return;
+        }
         world.log("host " + database.id + " boots");
         database.host.powered = true;
         database.host.startDaemon();

@@ -64,6 +64,9 @@ final class JointNode {
     }
 
     private void start() {
+        if (world.changesMembers) {
+            new SimMemberNode(daemon).start(core);
+        }
         if (world.plan.fenced()) {
             fencing.start(processes);
             fencing.coreStarted();

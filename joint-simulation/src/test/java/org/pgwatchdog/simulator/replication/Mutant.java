@@ -6,6 +6,8 @@ import org.pgwatchdog.core.rules.SafetyRules;
 /// A rule that is taken out: see [Mutations]. Each names the promise that breaks then.
 enum Mutant {
     NONE(""),
+    REMOVES_A_SYNCHRONOUS_STANDBY(Checker.RELIES_ON_A_FORMER_MEMBER),
+    RETURNS_WITHOUT_ASKING(MemberRun.FORMER_MEMBER),
     CUTS_NO_STANDBY_OFF(Checker.LOST_COMMIT),
     IGNORES_SYNCHRONOUS_STANDBYS(Checker.LOST_COMMIT),
     PROMOTES_WITHOUT_CATCHING_UP(Checker.LOST_COMMIT),

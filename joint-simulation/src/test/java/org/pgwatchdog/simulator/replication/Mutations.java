@@ -7,12 +7,12 @@ import static org.pgwatchdog.simulator.replication.Hook.returning;
 import static org.pgwatchdog.simulator.replication.Hook.skipping;
 
 import java.time.Duration;
-import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.BiPredicate;
 import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.pgwatchdog.database.WalPosition;
@@ -137,6 +137,10 @@ final class Mutations {
                                     Optional.of(
                                             new RecordAuthority.Decision(
                                                     Long.MAX_VALUE, -1, List.of()))));
+            case REMOVES_A_SYNCHRONOUS_STANDBY ->
+                    List.of(returning("epoch.FullRecord.reliesOn", false));
+            case RETURNS_WITHOUT_ASKING ->
+                    List.of(skipping("MemberKeeper.consult"), skipping("MemberExchange.keepUp"));
             case FOLLOWS_AN_UNVERIFIED_SUCCESSOR ->
                     List.of(
                             before(
@@ -292,7 +296,10 @@ final class Mutations {
         FullCopy request = call.argument(FullCopy.class);
         if (!request.base().isBlank()
                 && !call.daemon.world.checker.lastRecord().standbys().isEmpty()) {
-            call.returns(Collections.nCopies(call.daemon.world.hosts.size(), host.store(request)));
+            FullCopy stored = host.store(request);
+            call.returns(
+                    call.daemon.world.hosts.stream()
+                            .collect(Collectors.toMap(one -> one.id, _ -> stored)));
         }
     }
 

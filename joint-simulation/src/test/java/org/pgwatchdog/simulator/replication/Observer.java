@@ -10,6 +10,7 @@ import java.util.function.IntPredicate;
 import org.pgwatchdog.replication.epoch.Promotions;
 import org.pgwatchdog.replication.rules.ClusterRecord;
 import org.pgwatchdog.replication.rules.ClusterView;
+import org.pgwatchdog.replication.rules.FailoverLimits;
 import org.pgwatchdog.replication.rules.Report;
 import org.pgwatchdog.replication.rules.Succession;
 import org.pgwatchdog.replication.rules.SynchronousSet;
@@ -70,9 +71,13 @@ final class Observer {
     }
 
     private static Succession newTwin(HookedCall call) {
-        Plan plan = call.daemon.world.plan;
+        Map<Integer, String> names = call.daemon.world.plan.names();
+        Map<?, ?> known = call.field("names", Map.class);
+        names.keySet().removeIf(id -> !known.containsKey(id));
         return new Succession(
-                plan.names(), call.field("wish", Succession.Wish.class), plan.limits());
+                names,
+                call.field("wish", Succession.Wish.class),
+                call.field("limits", FailoverLimits.class));
     }
 
     private static ClusterRecord withoutBound(ClusterRecord record) {

@@ -109,6 +109,21 @@ record Plan(
                 true);
     }
 
+    /// The same cluster with only its first hosts.
+    Plan limitedTo(int count) {
+        return new Plan(
+                count,
+                confirmations,
+                any,
+                listed,
+                fenced,
+                autoCopy,
+                archive,
+                maxLoss,
+                synchronous,
+                standard);
+    }
+
     /// The number of hosts. Two database hosts have the witness store as a third one.
     int hosts() {
         return Math.max(size, 3);

@@ -45,7 +45,9 @@ final class SimDaemon {
         this.replication =
                 process.compute(() ->
                         new Replication(
-                                world.plan.forReplication(world.slotsOnStandbys),
+                                world.plan
+                                        .limitedTo(world.founders)
+                                        .forReplication(world.slotsOnStandbys),
                                 world.plan.limits(),
                                 servers,
                                 new SimConnector(this),

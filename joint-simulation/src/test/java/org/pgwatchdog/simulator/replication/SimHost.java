@@ -2,6 +2,7 @@ package org.pgwatchdog.simulator.replication;
 
 import java.util.Optional;
 import org.pgwatchdog.replication.epoch.FullCopy;
+import org.pgwatchdog.replication.membership.Members;
 import org.pgwatchdog.replication.rules.ClusterRecord;
 import org.pgwatchdog.replication.rules.ClusterView;
 
@@ -12,6 +13,13 @@ final class SimHost {
     private final World world;
 
     boolean powered = true;
+
+    /// False for a host that has not been set up yet, or has been retired. It does not boot.
+    boolean installed = true;
+
+    /// The members in its `state_dir`.
+    Members members = Members.NONE;
+
     long frozenUntil;
 
     /// Until then neither daemons nor pools get through.
@@ -102,12 +110,17 @@ final class SimHost {
         return stored;
     }
 
+    /// Whether that host is a member as far as this one knows.
+    boolean knowsOf(int other) {
+        return members.isStored() ? members.has(other) : other < world.founders;
+    }
+
     ClusterView view() {
         return world.cluster.view(this);
     }
 
     void startDaemon() {
-        if (powered && daemon.isEmpty() && !isWitness()) {
+        if (powered && daemon.isEmpty() && !isWitness() && knowsOf(id)) {
             world.cluster.cores.start(id);
         }
     }

@@ -9,6 +9,7 @@ import java.util.function.Consumer;
 import org.pgwatchdog.bridge.engine.BridgeEvent;
 import org.pgwatchdog.core.event.Event;
 import org.pgwatchdog.core.model.NodeId;
+import org.pgwatchdog.core.model.NodeSnapshot;
 import org.pgwatchdog.daemon.failover.Leadership;
 import org.pgwatchdog.replication.Cluster;
 import org.pgwatchdog.replication.EvidenceSource;
@@ -18,6 +19,7 @@ import org.pgwatchdog.replication.Reply;
 import org.pgwatchdog.replication.epoch.FullCopy;
 import org.pgwatchdog.replication.epoch.Terms;
 import org.pgwatchdog.replication.member.FullMember;
+import org.pgwatchdog.replication.member.MemberNode;
 import org.pgwatchdog.replication.rules.ClusterView;
 import org.pgwatchdog.replication.rules.Evidence;
 import org.pgwatchdog.replication.rules.RecordCopy;
@@ -133,15 +135,23 @@ record SimNodeCluster(SimDaemon daemon) implements Cluster, EvidenceSource {
     }
 
     /// The exit of a process closes its connections. A silent host is noticed only when the core gives it up.
-    private boolean isConnected(SimHost target) {
+    boolean isConnected(SimHost target) {
+        if (world().changesMembers
+                && !(daemon.host.knowsOf(target.id) && target.knowsOf(daemon.host.id))) {
+            return false;
+        }
         return target.isWitness()
                 || (daemon.host.reaches(target)
                         ? target.daemon.isPresent()
-                        : node().core.state().node(target.id).orElseThrow().reachable());
+                        : node().core
+                                .state()
+                                .node(target.id)
+                                .filter(NodeSnapshot::reachable)
+                                .isPresent());
     }
 
     /// Delivers a message between this host and another one, in either direction, unless it is lost. TCP loses a message only with its connection, so the request then fails after some time.
-    private void transmit(SimHost other, CompletableFuture<?> reply, Runnable arrival) {
+    void transmit(SimHost other, CompletableFuture<?> reply, Runnable arrival) {
         if (other.equals(daemon.host) || !world().faults.losesMessage()) {
             deliver(other, world().latency(), world().now() + DELAY_MAX, arrival);
         } else {
@@ -204,6 +214,11 @@ record SimNodeCluster(SimDaemon daemon) implements Cluster, EvidenceSource {
                     target.isWitness() ? store : () -> peer.ifPresent(it -> it.after(0, store)));
         }
         return await(target, reply, RECORD_MAX).orElseThrow(() -> new IOException("no answer"));
+    }
+
+    @Override
+    public Optional<MemberNode> memberNode() {
+        return world().changesMembers ? Optional.of(new SimMemberNode(daemon)) : Optional.empty();
     }
 
     @Override

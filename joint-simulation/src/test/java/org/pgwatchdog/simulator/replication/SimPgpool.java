@@ -39,7 +39,7 @@ final class SimPgpool {
     SimPgpool(World world, SimHost host) {
         this.world = world;
         this.host = host;
-        attached.addAll(world.plan.names().keySet());
+        world.plan.names().keySet().stream().filter(host::knowsOf).forEach(attached::add);
     }
 
     void stop() {
@@ -58,7 +58,9 @@ final class SimPgpool {
                     refusesUntil = Long.MAX_VALUE;
                     if (attached.isEmpty()) {
                         // Pgpool-II ignores a status file in which all backends are down.
-                        attached.addAll(world.plan.names().keySet());
+                        world.plan.names().keySet().stream()
+                                .filter(host::knowsOf)
+                                .forEach(attached::add);
                     }
                     search(SEARCHES);
                 });

@@ -90,7 +90,7 @@ final class SimPrimaryAddress implements AddressDriver {
                         || world.mutant == Mutant.DOES_NOT_WAIT_FOR_A_SILENT_HOST;
         List<NodeAnswer> answers = new ArrayList<>();
         for (SimHost other : world.hosts.subList(0, world.plan.size())) {
-            if (other.id != host.id) {
+            if (other.id != host.id && host.knowsOf(other.id)) {
                 answers.add(ask(other));
             }
         }

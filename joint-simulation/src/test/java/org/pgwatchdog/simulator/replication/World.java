@@ -43,6 +43,12 @@ final class World {
     /// Whether the daemons check their hosts for [Defect]s; set before the run begins.
     boolean hasFindings;
 
+    /// Whether the members can change; set before the run begins.
+    boolean changesMembers;
+
+    /// The number of hosts with which the cluster begins; set before the run begins.
+    int founders;
+
     final Mutant mutant;
     final String synchronousNames;
     final Map<String, List<Hook>> hooks;
@@ -99,6 +105,7 @@ final class World {
         this.chance = new Prng(seed);
         this.plan = plans.apply(chance);
         this.mutant = mutant;
+        this.founders = plan.size();
         this.synchronousNames = plan.synchronousNames();
         this.hooks = Instrumentation.hooksFor(mutant);
         this.servedAt = new long[plan.size()];
@@ -149,7 +156,9 @@ final class World {
         for (SimPostgres standby : databases.subList(1, plan.size())) {
             standby.standby = true;
             standby.receiveFrom(primary.id, true);
-            primary.makeSlot(standby.id);
+            if (standby.host.installed) {
+                primary.makeSlot(standby.id);
+            }
         }
         hosts.forEach(SimHost::startDaemon);
         after(0, this::tick);

@@ -1,0 +1,125 @@
+package org.pgwatchdog.simulator.replication;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.concurrent.CompletableFuture;
+import org.pgwatchdog.core.event.Event;
+import org.pgwatchdog.core.model.ClusterSnapshot;
+import org.pgwatchdog.core.model.NodeId;
+import org.pgwatchdog.core.model.NodeSnapshot;
+import org.pgwatchdog.replication.RecordMember;
+import org.pgwatchdog.replication.member.Acceptors;
+import org.pgwatchdog.replication.member.MemberNode;
+import org.pgwatchdog.replication.membership.Member;
+import org.pgwatchdog.replication.membership.Members;
+import org.pgwatchdog.simulator.CoreCluster;
+
+/// The disk, the core and the network of one daemon, for a change of the members. Times are milliseconds.
+record SimMemberNode(SimDaemon daemon) implements MemberNode {
+    private static final long ANSWER_MAX = 2000;
+
+    /// Gives the core the stored members, and keeps it from leading until the other hosts have been asked.
+    void start(CoreCluster.Node core) {
+        core.offer(eventFor(installed()));
+        core.offer(new Event.OutsideReported(false, "the other hosts have not been asked yet"));
+        daemon.process.start(
+                "members-consult",
+                () -> {
+                    daemon.replication.members().orElseThrow().consult();
+                    core.offer(new Event.OutsideReported(true, "the other hosts have been asked"));
+                });
+    }
+
+    private CoreCluster.Node core() {
+        return daemon.world.cluster.nodeOf(daemon).core;
+    }
+
+    private Event eventFor(Members members) {
+        return new Event.MembersChanged(
+                members.generation(),
+                members.ids(_ -> true).stream().map(daemon.world.cluster.cores::addressOf).toList(),
+                members.voters().stream().map(NodeId::of).toList(),
+                members.formerVoters().stream().map(NodeId::of).toList());
+    }
+
+    @Override
+    public int id() {
+        return daemon.host.id;
+    }
+
+    @Override
+    public Members installed() {
+        return daemon.host.members;
+    }
+
+    @Override
+    public void install(Members members) {
+        daemon.spend(1, 20);
+        daemon.log(
+                "installs generation "
+                        + members.generation()
+                        + ": "
+                        + members.all().stream().map(one -> one.id() + " " + one.stage()).toList());
+        daemon.world.checker.installed(members);
+        daemon.host.members = members;
+        core().offer(eventFor(members));
+        daemon.world.faults.failoverUnderWay();
+        if (!members.has(id())) {
+            daemon.after(100, daemon.host::killDaemon);
+        }
+    }
+
+    @Override
+    public Members exchange(Member host, Members own) throws IOException {
+        SimHost target = daemon.world.hosts.get(host.id());
+        var network = new SimNodeCluster(daemon);
+        var reply = new CompletableFuture<Members>();
+        target.daemon.ifPresent(peer ->
+                network.transmit(
+                        target,
+                        reply,
+                        () ->
+                                peer.process.start(
+                                        "members-request",
+                                        () -> {
+                                            Members answer =
+                                                    peer.replication
+                                                            .members()
+                                                            .orElseThrow()
+                                                            .exchange(own);
+                                            network.transmit(
+                                                    target, reply, () -> reply.complete(answer));
+                                        })));
+        return daemon.blockFor(reply.handle((answer, _) -> Optional.ofNullable(answer)), ANSWER_MAX)
+                .flatMap(answer -> answer)
+                .orElseThrow(() -> new IOException("no answer"));
+    }
+
+    @Override
+    public boolean isConnected(int node) {
+        return core().state().node(node).filter(NodeSnapshot::reachable).isPresent();
+    }
+
+    @Override
+    public SortedMap<Integer, RecordMember> acceptors() {
+        SortedMap<Integer, RecordMember> all =
+                Acceptors.configured(new SimNodeCluster(daemon).recordMembers()).byId();
+        all.keySet().removeIf(id -> !daemon.host.knowsOf(id));
+        return all;
+    }
+
+    @Override
+    public boolean leadsIn(long generation) {
+        ClusterSnapshot now = core().snapshot();
+        return now.leaseRemaining().isPresent()
+                && now.term() > 0
+                && Event.MembersChanged.generationOf(now.term()) == generation;
+    }
+
+    @Override
+    public Duration expiry() {
+        return Duration.ofSeconds(8);
+    }
+}
