@@ -63,7 +63,7 @@ final class JointSeedsTest {
 
     @ParameterizedTest
     @CsvSource({
-        "LETS_A_DIVERGED_STANDBY_CONNECT, 108",
+        "LETS_A_DIVERGED_STANDBY_CONNECT, 161",
         "PROMOTES_AT_A_RECOVERY_TARGET, 207",
         "PROMOTES_AT_A_DAMAGED_RECORD, 73",
         "READS_ONLY_THE_RUNNING_SETTING, 216"
@@ -76,7 +76,7 @@ final class JointSeedsTest {
     @CsvSource({
         "LOSES_THE_RECORD_IN_A_POWER_FAILURE, 12",
         "COMMITS_ALONE_WITHOUT_THE_RECORD, 3",
-        "IGNORES_THE_RECORD, 431",
+        "IGNORES_THE_RECORD, 493",
         "STORES_THE_RECORD_ON_ONE_HOST, 0",
         "ADDS_A_STANDBY_WITHOUT_THE_RECORD, 76",
         "DOES_NOT_WAIT_FOR_THE_CHECKPOINTER, 35"

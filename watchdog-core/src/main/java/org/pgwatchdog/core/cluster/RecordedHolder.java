@@ -34,6 +34,9 @@ public final class RecordedHolder implements HolderRule {
     /// Whether the driver has answered since the election.
     private boolean read;
 
+    /// Whether the leader has lost its lease since the last answer. A write that failed meanwhile can still take effect.
+    private boolean outdated;
+
     private long version = -1;
     private int primary = NONE;
     private MonotonicTime awaitedUntil = MonotonicTime.NEVER;
@@ -57,6 +60,7 @@ public final class RecordedHolder implements HolderRule {
 
     /// A leader without a majority cannot read the record, so that time does not count toward its patience.
     void restartWait() {
+        outdated = true;
         if (!read) {
             awaitedUntil = MonotonicTime.NEVER;
         }
@@ -81,6 +85,7 @@ public final class RecordedHolder implements HolderRule {
         rejected.retainAll(running);
         boolean isOpen =
                 !read
+                        || outdated
                         || primary == NONE
                         || running.stream().anyMatch(id -> id != primary && !rejected.contains(id));
         if (isOpen && cluster.now().hasReached(askFrom)) {
@@ -95,6 +100,7 @@ public final class RecordedHolder implements HolderRule {
         boolean isAnswer = news.term() == cluster.lease().electedTerm() && !awaitedUntil.isNever();
         readable = true;
         read |= isAnswer;
+        outdated &= !isAnswer;
         if (news.version() >= version) {
             version = news.version();
             primary = news.primary();
