@@ -39,9 +39,6 @@ final class Failover {
     /// How long one attempt to fetch the missing WAL from another standby lasts. The servers are compared again before the next one.
     private static final Duration CATCH_UP = Duration.ofSeconds(10);
 
-    /// The same for a standby that does not even connect, for example because its source no longer has that WAL.
-    private static final Duration CONNECT = Duration.ofSeconds(4);
-
     /// How long the leader waits for the reply of a node that answers no beacon.
     private static final Duration SILENCE = Duration.ofSeconds(2);
 
@@ -481,7 +478,7 @@ final class Failover {
             return;
         }
         boolean accepted = heard(send(Order.of(Order.Kind.CATCH_UP, backend, source)));
-        Report after = accepted ? awaitCatchUp(before, goal) : Report.unknown(backend);
+        Report after = accepted ? awaitCatchUp(backend, goal) : Report.unknown(backend);
         if (after.hasAllOf(goal)) {
             notes.add("it fetched the missing WAL from backend " + source);
         } else if (!succession.shouldRepeatCatchUp(before, after, goal)) {
@@ -501,26 +498,14 @@ final class Failover {
     }
 
     /// Returns the standby's report when it has all WAL of its source, when one of their hosts is lost, or when the time is over.
-    /// The time is shorter for a standby that receives nothing while its source could be promoted instead.
-    private Report awaitCatchUp(Report before, Report source) {
-        int backend = before.backend();
-        boolean hasAlternative =
-                wish.preferred() != backend
-                        && source.trouble().isNone()
-                        && !source.has(Details.Flag.NEVER_PROMOTED);
-        var connecting = new TimeLimit(hasAlternative ? CONNECT : CATCH_UP);
+    private Report awaitCatchUp(int backend, Report source) {
         var last = new AtomicReference<>(Report.unknown(backend));
         boolean _ =
                 Polling.until(
                         CATCH_UP,
                         () -> {
                             last.set(databases.look(backend));
-                            boolean isIdle =
-                                    last.get().answers()
-                                            && !last.get().receiver().streams()
-                                            && !ReplayTime.hasAdvanced(before, last.get());
                             return last.get().hasAllOf(source)
-                                    || (isIdle && connecting.spent())
                                     || isLost(backend)
                                     || isLost(source.backend());
                         });
