@@ -199,11 +199,8 @@ final class LegacyMachine {
             case Event.FailoverEnded(var id, _, var detail) -> interlock.workEnded(id, detail);
             case Event.SwitchoverRequested(var client, var to, var cause) -> {
                 String refusal = switchOver(to.flatMap(node.members()::find), cause);
-                node.out()
-                        .answerOperator(
-                                client,
-                                refusal.isEmpty(),
-                                refusal.isEmpty() ? "handing over" : refusal);
+                String answer = refusal.isEmpty() ? "handing over" : refusal;
+                node.out().answerOperator(client, refusal.isEmpty(), answer);
             }
             case Event.PauseRequested(var client, _) ->
                     node.out()

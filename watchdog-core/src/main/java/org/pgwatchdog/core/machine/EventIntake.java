@@ -13,6 +13,7 @@ import org.pgwatchdog.core.message.PeerMessageType;
 import org.pgwatchdog.core.model.LifecheckStatus;
 import org.pgwatchdog.core.model.LostReason;
 import org.pgwatchdog.core.model.NodeId;
+import org.pgwatchdog.core.model.WatchdogConfig;
 import org.pgwatchdog.core.model.WatchdogState;
 
 /// Does the part of the work on an event that is the same in every state and comes first: records facts in [ClusterState],
@@ -97,10 +98,7 @@ final class EventIntake {
             case Event.FailoverStarted(var id) -> failovers.started(id);
             case Event.FailoverEnded(var id, var result, var detail) ->
                     failovers.ended(id, result, detail);
-            case Event.ConfigReloaded(var config) -> {
-                cluster.config(config);
-                cluster.out().info(NoticeCode.RELOADED, "configuration reloaded");
-            }
+            case Event.ConfigReloaded(var config) -> reloaded(config);
             case Event.SwitchoverRequested(var client, var to, var cause) ->
                     operator.switchover(client, to, cause);
             case Event.PauseRequested(var client, var pause) -> operator.pause(client, pause);
@@ -116,6 +114,11 @@ final class EventIntake {
             case Event.VipLeft(var left, var detail) ->
                     signals.add(new Signal.VipLeft(left, detail));
         }
+    }
+
+    private void reloaded(WatchdogConfig config) {
+        cluster.config(config);
+        cluster.out().info(NoticeCode.RELOADED, "configuration reloaded");
     }
 
     private void escalationEnded(Event.EscalationEnded end) {
