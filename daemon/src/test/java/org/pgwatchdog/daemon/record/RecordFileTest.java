@@ -60,7 +60,7 @@ class RecordFileTest {
     @Test
     void theFieldsOfFormat3SurviveTheRequestsOfAnEarlierRelease() throws IOException {
         String fields =
-                "confirmers=2-4.epoch=9.exclusive=0.members=a,b.required=4-800.start=5-800.superseded=0-3-4.synchronous=1\n";
+                "confirmers=2-4.epoch=9.exclusive=0.names=a,b.required=4-800.start=5-800.superseded=0-3-4.synchronous=1\n";
         Path path =
                 Files.writeString(
                         state.resolve("pgwatchdog-9000.record"),
