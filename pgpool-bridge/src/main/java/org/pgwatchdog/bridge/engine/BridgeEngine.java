@@ -1,6 +1,7 @@
 package org.pgwatchdog.bridge.engine;
 
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -179,6 +180,7 @@ public final class BridgeEngine {
         switch (event) {
             case BridgeEvent.RoleChanged(var role, var known) -> roleChanged(role, known);
             case BridgeEvent.BookHeard(var statuses) -> heard(statuses);
+            case BridgeEvent.MembersChanged next -> state.use(next);
             case BridgeEvent.Answered(var ticket, var result) ->
                     desiredChanges.answered(ticket, result);
             case BridgeEvent.RunFailover run -> execution.run(run);
@@ -306,15 +308,18 @@ public final class BridgeEngine {
         });
     }
 
-    /// Gives backends that are new in the configuration the status that the leader's pool has for them.
+    /// Gives backends that are new in the configuration the status that the leader's pool has for them. A new member begins detached.
     private void addNewBackends() {
         Optional<BackendStatuses> known = state.backends().statuses().filter(_ -> state.leads());
         Optional<PoolView> view = reconciler.view();
-        if (known.isEmpty() || view.isEmpty()) {
+        if (known.isEmpty() || (view.isEmpty() && !state.storesMembers())) {
             return;
         }
         List<BackendState> states = new ArrayList<>(known.get().states());
-        List<BackendState> seen = statusesOf(view.get()).states();
+        List<BackendState> seen =
+                state.storesMembers()
+                        ? Collections.nCopies(state.settings().backends().size(), BackendState.DOWN)
+                        : statusesOf(view.orElseThrow()).states();
         for (int id = 0; id < seen.size(); id++) {
             if (id == states.size()) {
                 states.add(seen.get(id));
@@ -356,16 +361,19 @@ public final class BridgeEngine {
 
     private BackendStatuses storedWithPrimaryOf(PoolView view) {
         int seen = statusesOf(view).primaryNodeId();
-        boolean known = state.settings().isUsed(seen) && !storedAsDetached.contains(seen);
+        boolean known = state.settings().isUsed(seen) && !beginsDetached(seen);
         return stored(known ? seen : BackendStatuses.PRIMARY_NONE);
+    }
+
+    private boolean beginsDetached(int id) {
+        return storedAsDetached.contains(id) || state.isFormerMember(id);
     }
 
     /// All backends are attached, except those that this node has stored as detached.
     private BackendStatuses stored(int primaryId) {
         List<BackendState> states = new ArrayList<>();
         for (int id = 0; id < state.settings().backends().size(); id++) {
-            BackendState used =
-                    storedAsDetached.contains(id) ? BackendState.DOWN : BackendState.WAITING;
+            BackendState used = beginsDetached(id) ? BackendState.DOWN : BackendState.WAITING;
             states.add(state.settings().isUsed(id) ? used : BackendState.UNUSED);
         }
         return new BackendStatuses(states, primaryId);

@@ -39,6 +39,11 @@ public sealed interface BridgeEvent {
     /// clients to a dead backend and blocks the pool while it searches for its primary.
     record RestoreQuarantined() implements BridgeEvent {}
 
+    /// The cluster stores its members, and these backends belong to them.
+    ///
+    /// @param count how many backend numbers have been given, including those of former members
+    record MembersChanged(List<Integer> members, int count) implements BridgeEvent {}
+
     // From the local pgpool.
 
     record PoolSeen(PoolView view) implements BridgeEvent {}

@@ -2,6 +2,7 @@ package org.pgwatchdog.bridge.engine;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.stream.IntStream;
 
 /// The settings that the engine needs.
 ///
@@ -58,6 +59,27 @@ public record EngineSettings(
                 case FOLLOW_PRIMARY -> followPrimary;
             };
         }
+    }
+
+    /// These settings with at least this many backends and without gaps, so that a former member can still be detached.
+    EngineSettings withBackends(int count) {
+        List<Backend> all =
+                IntStream.range(0, Math.max(count, backends.size()))
+                        .mapToObj(id ->
+                                isUsed(id) ? backends.get(id) : new Backend(true, true, false))
+                        .toList();
+        return new EngineSettings(
+                all,
+                primaryReplica,
+                streaming,
+                hooks,
+                searchPrimary,
+                voteAgain,
+                autoFailback,
+                autoFailbackInterval,
+                canApply,
+                poolReplicates,
+                fenced);
     }
 
     boolean isUsed(int id) {

@@ -16,7 +16,11 @@ import org.pgwatchdog.core.model.PoolRole;
 /// What the parts of the engine share: the settings, the cluster's backend status, this node's role, the time, and the
 /// actions of the current step.
 final class EngineState {
-    private final EngineSettings settings;
+    private EngineSettings settings;
+
+    /// The backends of the stored members; empty if the cluster stores none.
+    private List<Integer> members = List.of();
+
     private final boolean managedReplication;
     private final boolean primaryOnly;
     private final ClusterBackends backends = new ClusterBackends();
@@ -42,6 +46,19 @@ final class EngineState {
     /// Whether the module `replication` chooses the primary and decides which standbys are attached.
     boolean isReplicationManaged() {
         return managedReplication;
+    }
+
+    void use(BridgeEvent.MembersChanged next) {
+        members = List.copyOf(next.members());
+        settings = settings.withBackends(next.count());
+    }
+
+    boolean storesMembers() {
+        return !members.isEmpty();
+    }
+
+    boolean isFormerMember(int id) {
+        return storesMembers() && !members.contains(id);
     }
 
     void recordApplies(boolean applies) {

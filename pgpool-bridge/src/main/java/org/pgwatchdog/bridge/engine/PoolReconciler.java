@@ -459,7 +459,7 @@ final class PoolReconciler {
                             && (state.backends().wantsAttached(id)
                                     || (id == primary && state.backends().isQuarantined(id))
                                     || blackout.leavesAttached(id));
-            if (view.isAttached(id) && !wanted && isDecided(id)) {
+            if (view.isAttached(id) && !wanted && isDecided(id) && !wouldOnlySearch(view)) {
                 needed.add(new PoolChange.Detach(id));
             }
         }
@@ -479,6 +479,13 @@ final class PoolReconciler {
             }
         }
         return firstNotResting(needed);
+    }
+
+    /// A pool without a primary searches for one after each change, which delays the attachment of the next primary.
+    private boolean wouldOnlySearch(PoolView view) {
+        return state.storesMembers()
+                && !view.isAttached(view.primary())
+                && !view.isAttached(state.backends().primary());
     }
 
     private Optional<PoolChange> firstNotResting(List<PoolChange> needed) {
