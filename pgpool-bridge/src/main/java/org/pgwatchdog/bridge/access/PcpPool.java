@@ -136,9 +136,10 @@ public final class PcpPool implements PoolAccess {
         List<PoolView.Backend> backends = new ArrayList<>();
         for (PcpHealthStatistics one : all) {
             boolean attached = one.status().equals("up") || one.status().equals("waiting");
+            // An outdated status file makes Pgpool-II attach even a number that has no backend.
             backends.add(
                     new PoolView.Backend(
-                            !one.host().isEmpty(),
+                            attached || !one.host().isEmpty(),
                             attached,
                             one.role().equals("primary"),
                             one.counts().fail()));
@@ -150,7 +151,7 @@ public final class PcpPool implements PoolAccess {
         return nodes.stream()
                 .map(node ->
                         new PoolView.Backend(
-                                !node.host().isEmpty(),
+                                node.isAttached() || !node.host().isEmpty(),
                                 node.isAttached(),
                                 node.role() == PcpNode.Role.PRIMARY))
                 .toList();

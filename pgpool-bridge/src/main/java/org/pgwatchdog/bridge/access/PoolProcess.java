@@ -21,6 +21,7 @@ record PoolProcess(long pid) {
     /// The values on x86 and ARM.
     static final int SIGQUIT = 3;
 
+    static final int SIGHUP = 1;
     static final int SIGUSR1 = 10;
 
     static final int SIGCONT = 18;

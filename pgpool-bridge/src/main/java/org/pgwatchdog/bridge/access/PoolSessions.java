@@ -66,7 +66,7 @@ public record PoolSessions(PoolTraces traces, List<Endpoint> backends, Reset res
     /// Aborts those of these sockets that are still connecting to a backend. Blocks for a moment.
     void abortAtStart(Set<Long> sockets) {
         for (int id = 0; id < backends.size(); id++) {
-            if (isRemote(id) && !backends.get(id).host().isEmpty()) {
+            if (isRemote(id)) {
                 boolean _ = stopWaiting(backends.get(id), sockets, Set.of(), "delays its start");
             }
         }
@@ -148,7 +148,9 @@ public record PoolSessions(PoolTraces traces, List<Endpoint> backends, Reset res
     }
 
     private boolean isRemote(int id) {
-        return id < backends.size() && !backends.get(id).host().startsWith("/");
+        return id < backends.size()
+                && !backends.get(id).host().isEmpty()
+                && !backends.get(id).host().startsWith("/");
     }
 
     /// Resets all connections of pgpool to these backends. Blocks for a moment.

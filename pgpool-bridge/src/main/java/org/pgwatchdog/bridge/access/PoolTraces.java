@@ -149,6 +149,12 @@ public record PoolTraces(Path pidFile, Path statusFile) {
                 .toList();
     }
 
+    /// Has a running Pgpool-II read its configuration again. One that has no children yet might not handle the signal.
+    public void reload() {
+        main().filter(process -> !process.children().isEmpty())
+                .ifPresent(process -> process.signal(PoolProcess.SIGHUP));
+    }
+
     /// The main process of the running pgpool.
     Optional<PoolProcess> main() {
         return running().map(process -> new PoolProcess(process.pid()));

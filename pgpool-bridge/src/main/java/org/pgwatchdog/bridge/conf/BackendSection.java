@@ -49,6 +49,9 @@ record BackendSection(ConfigValues configValues) {
                         "backend_port" + index, "is not set", "a port from 1024 to 65535");
             }
         }
+        if (configValues.flag(ClusterSection.STORED_MEMBERS)) {
+            used.retainAll(configValues.indexes("hostname"));
+        }
         List<Backend> backends = new ArrayList<>();
         int count = used.isEmpty() ? 0 : used.getLast() + 1;
         for (int index = 0; index < count; index++) {

@@ -52,11 +52,15 @@ record ClusterSection(ConfigValues configValues) {
                     Parameter.seconds("wd_lost_node_removal_timeout", "0s").appliedByReload(),
                     Parameter.seconds("wd_no_show_node_removal_timeout", "0s").appliedByReload());
 
+    /// Whether the lists of nodes and backends are only a copy of the members that the cluster stores.
+    static final String STORED_MEMBERS = "watchdog_stored_members";
+
     /// The parameters that only pgwatchdog has.
     static final List<OwnParameter> OWN =
             List.of(
                     Parameter.choice("watchdog_protocol", "4", "3").clusterWide(),
                     Parameter.flag("watchdog_minority_may_lead", false).clusterWide(),
+                    Parameter.flag(STORED_MEMBERS, false).perHost(),
                     Parameter.shaped(
                                     WitnessSettings.KEY,
                                     text ->
@@ -72,7 +76,7 @@ record ClusterSection(ConfigValues configValues) {
     List<NodeAddress> nodes() {
         List<NodeAddress> nodes =
                 configValues.hasOldNames() ? new LegacyNodes(configValues).nodes() : modernNodes();
-        if (nodes.size() == 1) {
+        if (nodes.size() == 1 && !configValues.flag(STORED_MEMBERS)) {
             configValues.warning(
                     "hostname0",
                     "is the only node",
@@ -98,14 +102,19 @@ record ClusterSection(ConfigValues configValues) {
         if (id < 0 || nodes.isEmpty()) {
             return Optional.empty();
         }
-        if (id >= nodes.size()) {
+        if (find(nodes, id).isEmpty()) {
             configValues.problem(
                     "hostname" + id,
                     "is not set, but this node has the id " + id,
-                    "a node id from 0 to " + (nodes.size() - 1));
+                    "a node id from " + nodes.getFirst().id() + " to " + nodes.getLast().id());
             return Optional.empty();
         }
         return Optional.of(NodeId.of(id));
+    }
+
+    /// The node with this number.
+    static Optional<NodeAddress> find(List<NodeAddress> nodes, int id) {
+        return nodes.stream().filter(node -> node.id().value() == id).findFirst();
     }
 
     /// The core's configuration; called when there are no problems.
@@ -116,11 +125,11 @@ record ClusterSection(ConfigValues configValues) {
         boolean witnessStore = !configValues.text(WitnessSettings.KEY).isEmpty();
         if (witnessStore) {
             judgeWitnessStore(nodes, vipLease);
-        } else {
+        } else if (!configValues.flag(STORED_MEMBERS)) {
             warnOfNoMajority(nodes);
         }
         int priority = configValues.whole("wd_priority");
-        NodeAddress self = nodes.get(local.value());
+        NodeAddress self = find(nodes, local.value()).orElseThrow();
         PoolConfig poolConfig =
                 new PoolSection(configValues).config(local, nodes, bridge.backends());
         return new WatchdogConfig(
@@ -215,7 +224,7 @@ record ClusterSection(ConfigValues configValues) {
                     "hostname0, wd_port0, … for each node; 'pgwatchdog setup' writes them");
             return List.of();
         }
-        if (indexes.getLast() != indexes.size() - 1) {
+        if (indexes.getLast() != indexes.size() - 1 && !configValues.flag(STORED_MEMBERS)) {
             int missing = 0;
             while (indexes.contains(missing)) {
                 missing++;

@@ -46,6 +46,11 @@ public final class ConfEdit {
         changes.add(new Change(new ConfSource(file, line), key, shown, written));
     }
 
+    /// Comments out the lines of `key`. This is not listed among the [#changes].
+    public void unset(String key) {
+        text.unset(key);
+    }
+
     /// The changes, in the order of the calls.
     public List<Change> changes() {
         return List.copyOf(changes);

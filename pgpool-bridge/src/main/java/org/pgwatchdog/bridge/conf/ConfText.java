@@ -90,6 +90,12 @@ final class ConfText {
                 last(key), line.substring(0, setting(key).keyStart()) + text + line.substring(end));
     }
 
+    /// Comments out all lines of `key` without an explanation.
+    void unset(String key) {
+        places.getOrDefault(key, List.of())
+                .forEach(index -> lines.set(index, "#" + lines.get(index)));
+    }
+
     /// Comments out all lines of `key` and adds the reason above them.
     void commentOut(String key, String reason) {
         for (int index : places.getOrDefault(key, List.of())) {

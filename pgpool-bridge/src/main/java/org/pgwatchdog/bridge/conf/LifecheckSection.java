@@ -130,7 +130,7 @@ record LifecheckSection(ConfigValues configValues) {
 
     private List<Heartbeat.Destination> destinations(NodeId local, List<NodeAddress> nodes) {
         for (int index : configValues.indexes("heartbeat_hostname")) {
-            if (index >= nodes.size()
+            if (ClusterSection.find(nodes, index).isEmpty()
                     && !configValues.text("heartbeat_hostname" + index).isEmpty()) {
                 configValues.warning(
                         "heartbeat_hostname" + index,

@@ -63,7 +63,7 @@ record PoolSection(ConfigValues configValues) {
                 new PoolConfig.Setting(
                         PoolConfig.HAS_FAILOVER_COMMAND,
                         configValues.text("failover_command").isBlank() ? 0 : 1));
-        addOldKeys(settings, nodes.get(local.value()));
+        addOldKeys(settings, ClusterSection.find(nodes, local.value()).orElseThrow());
         return new PoolConfig(
                 settings,
                 backends.stream().map(backend -> healthCheck(backend.healthCheck())).toList(),

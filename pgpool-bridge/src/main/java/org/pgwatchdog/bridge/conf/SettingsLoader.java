@@ -59,7 +59,7 @@ final class SettingsLoader {
         if (local == null) {
             return Optional.empty();
         }
-        NodeAddress self = nodes.get(local.value());
+        NodeAddress self = ClusterSection.find(nodes, local.value()).orElseThrow();
         WatchdogSettings.Heartbeat heartbeat = check.heartbeat(local, nodes);
         if (configValues.isLegacy()) {
             heartbeat = GenerationSection.ownFirst(heartbeat, local);

@@ -41,7 +41,8 @@ public enum SynchronousSetting {
         if (!values.flag(ReplicationSettings.MANAGE)) {
             values.warning(NAME, "has no effect, because manage_replication is off", "'off'");
         } else if (values.indexes("hostname").size() < NODES_MIN
-                && values.isMissing(WitnessSettings.KEY)) {
+                && values.isMissing(WitnessSettings.KEY)
+                && !values.flag(ClusterSection.STORED_MEMBERS)) {
             values.warning(
                     NAME,
                     "needs a third node or witness_store; without one, commits wait and no standby is promoted while a host is down",

@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
+import java.util.function.UnaryOperator;
 import org.pgwatchdog.core.model.NodeId;
 import org.pgwatchdog.core.model.WatchdogConfig;
 import org.pgwatchdog.wire.auth.AuthMethod;
@@ -209,6 +210,18 @@ public record WatchdogSettings(
     /// The names of the parameters that the files set.
     public Set<String> writtenParameters() {
         return Set.copyOf(effective.entries().keySet());
+    }
+
+    /// `watchdog_stored_members`.
+    public boolean storesMembers() {
+        return values().flag(ClusterSection.STORED_MEMBERS);
+    }
+
+    /// These settings after a change of the written values, which are in their canonical spelling. Only for pgwatchdog's own modules.
+    ///
+    /// @return empty if the new values do not go together
+    public Optional<WatchdogSettings> withValues(UnaryOperator<Map<String, String>> change) {
+        return SettingsLoader.rebuild(effective.with(change));
     }
 
     /// The checked values, for a record that reads its own parameters.

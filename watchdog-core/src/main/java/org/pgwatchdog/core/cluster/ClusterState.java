@@ -424,6 +424,11 @@ public final class ClusterState implements CoreNode {
 
     // Backends.
 
+    /// How many backend numbers this node accepts; zero for any. Stored members can change before this node learns of it.
+    public int backendLimit() {
+        return electorate.isStored() ? 0 : config.poolConfig().backends().size();
+    }
+
     public Optional<BackendStatuses> backends() {
         return Optional.ofNullable(backends);
     }

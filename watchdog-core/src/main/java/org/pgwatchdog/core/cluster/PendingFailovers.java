@@ -193,7 +193,7 @@ public final class PendingFailovers {
     /// Whether no backend with this id exists. If none at all is configured here, this node cannot know, and every id
     /// of 0 or more may exist.
     public boolean isBeyondConfigured(int id) {
-        int configured = cluster.config().poolConfig().backends().size();
+        int configured = cluster.backendLimit();
         return id < 0 || (configured > 0 && id >= configured);
     }
 

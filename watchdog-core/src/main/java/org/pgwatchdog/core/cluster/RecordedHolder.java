@@ -70,9 +70,12 @@ public final class RecordedHolder implements HolderRule {
         return readable && cluster.config().failover().promotesByRecord() && permits.isLimited();
     }
 
-    /// Whether the record decides, or is still awaited.
+    /// Whether the record decides, or is still awaited. A cluster that stores its members always has one, so it never stops waiting.
     boolean applies() {
-        return isExpected() && (read ? primary != NONE : cluster.now().isBefore(awaitedUntil));
+        return isExpected()
+                && (read
+                        ? primary != NONE
+                        : cluster.electorate().isStored() || cluster.now().isBefore(awaitedUntil));
     }
 
     /// Asks the driver if a question is open. Called in each step.

@@ -508,7 +508,7 @@ final class BackendStatusSync {
     /// The status of the backends that this node's configuration has. While backends are added or removed, the other
     /// nodes may have more of them; a failover of the common ones must reach this node's pool all the same.
     private BackendStatuses configured(BackendStatuses heard) {
-        int known = cluster.config().poolConfig().backends().size();
+        int known = cluster.backendLimit();
         if (known == 0 || heard.states().size() <= known) {
             return heard;
         }
@@ -520,7 +520,7 @@ final class BackendStatusSync {
     }
 
     private void warnOfUnknown(BackendStatuses heard) {
-        int known = cluster.config().poolConfig().backends().size();
+        int known = cluster.backendLimit();
         if (known != 0 && heard.states().size() > known) {
             cluster.out()
                     .warn(

@@ -3,7 +3,7 @@ package org.pgwatchdog.core.model;
 /// The id of a watchdog node: the index N of `hostname<N>` and the content of the file
 /// `pgpool_node_id` (protocol v4, chapter 17.1).
 ///
-/// @param value 0 to [#MAX], without gaps within a cluster
+/// @param value 0 to [#MAX]
 public record NodeId(int value) implements Comparable<NodeId> {
     /// The largest id: natives hold at most 128 nodes (`MAX_WATCHDOG_NUM`).
     public static final int MAX = 127;

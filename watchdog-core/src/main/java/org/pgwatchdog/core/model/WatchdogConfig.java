@@ -7,7 +7,7 @@ import java.util.Optional;
 /// The configuration of the core, validated. A reload creates a new value.
 ///
 /// @param localId this node
-/// @param nodes all nodes of the cluster, ids 0, 1, 2 … without gaps
+/// @param nodes all nodes of the cluster, ordered by their IDs, which have gaps only if the cluster stores its members
 /// @param priority `wd_priority`, 0 or more
 /// @param mayLead false for a witness with priority 0: it votes but is never a candidate
 /// @param delegateIp the VIP as announced to others, empty if none
@@ -37,16 +37,13 @@ public record WatchdogConfig(
         Optional<Lease> lease) {
     public WatchdogConfig {
         nodes = List.copyOf(nodes);
-        for (int index = 0; index < nodes.size(); index++) {
-            if (nodes.get(index).id().value() != index) {
+        for (int index = 1; index < nodes.size(); index++) {
+            if (nodes.get(index).id().compareTo(nodes.get(index - 1).id()) <= 0) {
                 throw new IllegalArgumentException(
-                        "node ids must run from 0 without gaps, found "
-                                + nodes.get(index).id()
-                                + " at "
-                                + index);
+                        "node ids must increase, found " + nodes.get(index).id() + " at " + index);
             }
         }
-        if (localId.value() >= nodes.size()) {
+        if (nodes.stream().map(NodeAddress::id).noneMatch(localId::equals)) {
             throw new IllegalArgumentException("local node " + localId + " is not configured");
         }
         if (priority < 0) {
@@ -103,7 +100,12 @@ public record WatchdogConfig(
     }
 
     public NodeAddress localAddress() {
-        return nodes.get(localId.value());
+        for (NodeAddress node : nodes) {
+            if (node.id().equals(localId)) {
+                return node;
+            }
+        }
+        throw new IllegalStateException("the local node is not configured");
     }
 
     /// The other nodes, ordered by id.
