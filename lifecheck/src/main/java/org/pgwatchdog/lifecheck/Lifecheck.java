@@ -52,10 +52,10 @@ public final class Lifecheck implements AutoCloseable {
     private final Optional<HeartbeatWatch> heartbeats;
     private final SuspicionWatch suspicions;
     private final Thread thread;
-    private @Nullable DatagramSockets sockets;
+    private volatile @Nullable DatagramSockets sockets;
     private volatile @Nullable HeartbeatReceiver receiver;
     private final List<NodeAddress> joined = new CopyOnWriteArrayList<>();
-    private @Nullable HeartbeatSender sender;
+    private volatile @Nullable HeartbeatSender sender;
     private volatile BiPredicate<NodeId, InetAddress> ignored = (_, _) -> false;
     private volatile BiPredicate<InetAddress, byte[]> explainer = (_, _) -> false;
     private final Map<NodeId, MonotonicTime> lastHeard = new ConcurrentHashMap<>();
@@ -189,6 +189,29 @@ public final class Lifecheck implements AutoCloseable {
             ear.add(node);
         }
         boolean _ = loop.offer(() -> watches.forEach(watch -> watch.add(node)));
+    }
+
+    /// Changes the peers of a life check that has started. Blocks briefly, and must be called by one thread at a time.
+    ///
+    /// @throws IOException if the socket for a new destination cannot be opened
+    public void changePeers(List<NodeAddress> peers, List<HeartbeatDestination> destinations)
+            throws IOException {
+        List<NodeAddress> known =
+                Stream.concat(settings.peers().stream(), joined.stream()).toList();
+        peers.stream().filter(node -> !known.contains(node)).forEach(this::watch);
+        HeartbeatReceiver from = receiver;
+        HeartbeatSender to = sender;
+        DatagramSockets open = sockets;
+        if (from == null || to == null || open == null) {
+            return;
+        }
+        for (NodeAddress node : known) {
+            if (!peers.contains(node)) {
+                from.remove(node);
+                forget(node.id());
+            }
+        }
+        to.sendTo(destinations, open);
     }
 
     /// Discards the results for `peer`, because it was gone and has come back. Its return does not count as a packet for

@@ -89,7 +89,12 @@ public final class HeartbeatReceiver implements AutoCloseable {
 
     /// Adds a peer. Thread-safe.
     public void add(NodeAddress peer) {
-        peers.add(peer);
+        peers.addIfAbsent(peer);
+    }
+
+    /// Removes a peer. Thread-safe.
+    public void remove(NodeAddress peer) {
+        peers.remove(peer);
     }
 
     /// The local addresses of the sockets, in the order of the settings.

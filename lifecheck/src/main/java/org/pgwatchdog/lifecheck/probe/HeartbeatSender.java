@@ -13,6 +13,7 @@ import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -42,7 +43,7 @@ public final class HeartbeatSender implements AutoCloseable {
     private final HeartbeatCounters counters;
     private final Executor resolver;
     private final Complaints complaints;
-    private final List<Route> routes = new ArrayList<>();
+    private final List<Route> routes = new CopyOnWriteArrayList<>();
     private @Nullable ScheduledFuture<?> timer;
 
     /// @param resolver runs blocking name look-ups
@@ -65,16 +66,31 @@ public final class HeartbeatSender implements AutoCloseable {
         for (HeartbeatDestination destination : settings.destinations()) {
             routes.add(new Route(destination, sockets));
         }
-        List<Route> all = List.copyOf(routes);
+
         // One timer, because each wakes the thread.
         timer =
                 sockets.group()
                         .next()
                         .scheduleWithFixedDelay(
-                                () -> all.forEach(Route::beat),
+                                () -> routes.forEach(Route::beat),
                                 0,
                                 settings.keepalive().toNanos(),
                                 TimeUnit.NANOSECONDS);
+    }
+
+    /// Changes the destinations. Blocks, so it must not be called on the event loop.
+    public void sendTo(List<HeartbeatDestination> destinations, DatagramSockets sockets)
+            throws IOException {
+        List<HeartbeatDestination> missing = new ArrayList<>(destinations);
+        for (Route route : List.copyOf(routes)) {
+            if (!missing.remove(route.destination)) {
+                routes.remove(route);
+                route.stop();
+            }
+        }
+        for (HeartbeatDestination destination : missing) {
+            routes.add(new Route(destination, sockets));
+        }
     }
 
     @Override
