@@ -89,7 +89,7 @@ final class ClusterServers implements AutoCloseable {
         cluster.memberNode()
                 .map(MemberNode::installed)
                 .filter(Members::isStored)
-                .ifPresent(roster::use);
+                .ifPresent(this::useInRoster);
         this.repeatedFailovers = new RepeatedFailovers(this);
         this.records =
                 new RecordStore(
@@ -125,7 +125,7 @@ final class ClusterServers implements AutoCloseable {
         members.all().stream()
                 .filter(one -> !direct.containsKey(one.id()))
                 .forEach(one -> add(Roster.serverOf(one), Optional.empty()));
-        roster.use(members);
+        useInRoster(members);
         for (int id : List.copyOf(direct.keySet())) {
             if (!members.has(id) && !isHere(id)) {
                 Optional.ofNullable(supervisors.remove(id)).ifPresent(StandbySupervisor::close);
@@ -134,6 +134,10 @@ final class ClusterServers implements AutoCloseable {
         }
         slots.followRoster();
         hurry();
+    }
+
+    private void useInRoster(Members members) {
+        roster.use(members, cluster.memberNode().orElseThrow().keepsConfirmations());
     }
 
     private Acceptors acceptors() {

@@ -11,6 +11,7 @@ import org.pgwatchdog.command.scheduling.Scheduler;
 import org.pgwatchdog.command.time.TimeLimit;
 import org.pgwatchdog.command.time.Waits;
 import org.pgwatchdog.replication.epoch.FullRecord;
+import org.pgwatchdog.replication.membership.ForcedLoss;
 import org.pgwatchdog.replication.membership.Members;
 import org.pgwatchdog.replication.rules.ClusterRecord;
 import org.pgwatchdog.replication.rules.Report;
@@ -30,15 +31,40 @@ record ForcedQuorum(
     /// The lost hosts may have stored versions, and begun epochs, of which no survivor knows.
     private static final long SKIPPED_VERSIONS = 1_000_000_000;
 
-    void run(List<Integer> kept) throws StepFailure {
+    List<String> check(List<Integer> kept) throws StepFailure {
+        if (isRepeated(kept)) {
+            return List.of(
+                    "the quorum was already forced on these hosts, so this command only completes that recovery");
+        }
+        requireOnlySurvivors(kept);
+        List<Report> survivors =
+                kept.stream()
+                        .filter(id -> id != databases.records().known().base().primary())
+                        .map(databases::look)
+                        .toList();
+        return new ForcedLoss(
+                        databases.records().known().base(),
+                        kept,
+                        survivors,
+                        databases.lastPrimary())
+                .describe(databases.limits().synchronous());
+    }
+
+    private boolean isRepeated(List<Integer> kept) throws StepFailure {
         Members members = exchange.members();
         if (!kept.contains(exchange.node().id())) {
             throw StepFailure.of("this command must run on one of the hosts that are kept");
         }
-        boolean isRepeated =
-                !members.recoveries().isEmpty()
-                        && Set.copyOf(kept).equals(Set.copyOf(members.ids(_ -> true)));
-        if (!isRepeated) {
+        if (!databases.records().known().epoch().isStored()) {
+            throw StepFailure.of(
+                    "this command needs a cluster that has run with replication_synchronous, and with this release on all nodes");
+        }
+        return !members.recoveries().isEmpty()
+                && Set.copyOf(kept).equals(Set.copyOf(members.ids(_ -> true)));
+    }
+
+    void run(List<Integer> kept) throws StepFailure {
+        if (!isRepeated(kept)) {
             awaitExpiry(kept);
             store(kept);
         }
@@ -85,7 +111,10 @@ record ForcedQuorum(
 
     private void requireOnlySurvivors(List<Integer> kept) throws StepFailure {
         List<Integer> answering = exchange.askAll();
-        if (!databases.records().read().isUnknown()) {
+        // A witness store keeps the record readable while it makes the survivor wait for the other
+        // host.
+        boolean hasMajority = exchange.members().isQuorum(answering) || cluster.view().inTouch();
+        if (hasMajority && !databases.records().read().isUnknown()) {
             throw StepFailure.of(
                     "a majority of the members answers, so the quorum need not be forced");
         }

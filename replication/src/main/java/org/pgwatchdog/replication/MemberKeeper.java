@@ -74,6 +74,11 @@ final class MemberKeeper implements MemberChanges {
     }
 
     @Override
+    public List<String> checkForce(List<Integer> kept) throws StepFailure {
+        return new ForcedQuorum(databases, cluster, exchange, orders).check(kept);
+    }
+
+    @Override
     public Member add(String host, int port, IntFunction<String> name) throws StepFailure {
         Members members = awaitTurn();
         Member known =

@@ -725,7 +725,11 @@ public final class Replication implements AutoCloseable {
                         new ServerConfigurator(
                                 one.member().backend(),
                                 one.installed().orElseThrow(),
-                                logins,
+                                () ->
+                                        databases.roster().members().isStored()
+                                                ? new ClusterLogins(
+                                                        databases.plan(), logins.checkRoles())
+                                                : logins,
                                 one::change))
                 .toList();
     }

@@ -9,8 +9,6 @@ import org.pgwatchdog.replication.rules.FailoverLimits;
 
 /// The backends that replication manages now. They are the configured ones until the cluster stores its members. Thread-safe.
 final class Roster {
-    /// From this number of hosts on, `setup` has two standbys confirm each commit.
-    private static final int HOSTS_FOR_TWO_CONFIRMATIONS = 5;
 
     private final Version configured;
     private volatile Version current;
@@ -56,8 +54,9 @@ final class Roster {
         return current.limits();
     }
 
-    void use(Members members) {
-        current = new Version(members, planOf(members), limitsOf(members));
+    /// @param keepsConfirmations whether the operator has chosen the number of confirming standbys
+    void use(Members members, boolean keepsConfirmations) {
+        current = new Version(members, planOf(members), limitsOf(members, keepsConfirmations));
     }
 
     private ReplicationPlan planOf(Members members) {
@@ -76,13 +75,16 @@ final class Roster {
         return new ReplicationPlan.Member(member.id(), member.host(), member.port(), member.name());
     }
 
-    /// The number of confirming standbys follows the size of the cluster, unless the operator has chosen an unusual one.
-    private FailoverLimits limitsOf(Members members) {
+    private FailoverLimits limitsOf(Members members, boolean keepsConfirmations) {
         FailoverLimits limits = configured.limits();
         Map<Integer, Integer> ranks = new TreeMap<>();
         members.all().forEach(one -> ranks.put(one.id(), rankOf(one, limits.rankOf(one.id()))));
-        boolean isUsual = limits.confirmations() == usualConfirmations(configured.members());
-        return with(limits, ranks, isUsual ? usualConfirmations(members) : limits.confirmations());
+        return with(
+                limits,
+                ranks,
+                keepsConfirmations
+                        ? limits.confirmations()
+                        : Members.usualConfirmations(members.ids(Member::isEligible).size()));
     }
 
     /// A draining member comes last, but it can be the only one that has all commits.
@@ -101,9 +103,5 @@ final class Roster {
                 limits.synchronous(),
                 ranks,
                 confirmations);
-    }
-
-    private static int usualConfirmations(Members members) {
-        return members.ids(Member::isEligible).size() >= HOSTS_FOR_TWO_CONFIRMATIONS ? 2 : 1;
     }
 }

@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
 import org.pgwatchdog.command.time.TimeLimit;
 import org.pgwatchdog.database.ConfigurationFiles;
 import org.pgwatchdog.database.LocalServer;
@@ -33,7 +34,7 @@ public final class ServerConfigurator implements ConfiguredServer {
     private final int backend;
     private final LocalServer server;
     private final ConfigurationFiles files;
-    private final ClusterLogins logins;
+    private final Supplier<ClusterLogins> logins;
     private final Source owner;
     private final Exclusion exclusion;
 
@@ -73,10 +74,11 @@ public final class ServerConfigurator implements ConfiguredServer {
     }
 
     public ServerConfigurator(int backend, LocalServer server, ClusterLogins logins) {
-        this(backend, server, logins, ManagedServer.Change::make);
+        this(backend, server, () -> logins, ManagedServer.Change::make);
     }
 
-    ServerConfigurator(int backend, LocalServer server, ClusterLogins logins, Exclusion exclusion) {
+    ServerConfigurator(
+            int backend, LocalServer server, Supplier<ClusterLogins> logins, Exclusion exclusion) {
         this.exclusion = exclusion;
         this.backend = backend;
         this.server = server;
@@ -89,7 +91,7 @@ public final class ServerConfigurator implements ConfiguredServer {
     ///
     /// @throws IOException if PostgreSQL finds an error in them
     public ConfigurationChange ownRules() throws IOException {
-        return RulesEdit.ofOwnFiles(owner, logins);
+        return RulesEdit.ofOwnFiles(owner, logins.get());
     }
 
     /// Finds out what the change means for this server.
@@ -120,9 +122,9 @@ public final class ServerConfigurator implements ConfiguredServer {
             Optional<Source> online = loaded.isEmpty() ? Optional.empty() : Optional.of(owner);
             Edit edit =
                     rules
-                            ? new RulesEdit(change, server, owner, logins)
+                            ? new RulesEdit(change, server, owner, logins.get())
                             : new ParameterEdit(
-                                    change, files, online, logins.plan().members().size());
+                                    change, files, online, logins.get().plan().members().size());
             if (apply) {
                 activate(edit, loaded);
             }

@@ -3,11 +3,13 @@ package org.pgwatchdog.simulator.replication;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import org.pgwatchdog.core.model.WatchdogState;
 import org.pgwatchdog.replication.member.MemberChanges;
 import org.pgwatchdog.replication.membership.Member;
 import org.pgwatchdog.replication.membership.Members;
+import org.pgwatchdog.replication.rules.ClusterRecord;
 import org.pgwatchdog.replication.step.StepFailure;
 
 /// A run in which an operator changes the members of a cluster that begins with three hosts. Times are milliseconds.
@@ -94,6 +96,9 @@ final class MemberRun {
                 kept.forEach(world.faults::powerOn);
             }
             run.pass(world.chance.between(3000, 40_000));
+            if (world.chance.below(4) == 0) {
+                interruptForce(kept);
+            }
             force(kept);
             bringBack(lost, world.chance.below(2) * 5000L);
             add();
@@ -155,13 +160,25 @@ final class MemberRun {
                     orderLeader(
                             "add " + id,
                             node -> {
-                                Member added = node.add(Plan.nameOf(id), 5432, Plan::nameOf);
+                                Member added =
+                                        node.add(
+                                                Plan.nameOf(id),
+                                                5432,
+                                                number -> nameOf(id, number));
                                 Members members = node.exchange(Members.NONE);
                                 world.after(
                                         1000,
                                         () -> setUp(world.databases.get(added.id()), members));
                             });
         }
+    }
+
+    /// Each simulated host has a fixed number, so a request that another one has overtaken is given up.
+    private static String nameOf(int host, int number) {
+        if (number != host) {
+            throw new CancellationException("another request came first");
+        }
+        return Plan.nameOf(host);
     }
 
     private void setUp(SimPostgres server, Members members) {
@@ -194,10 +211,50 @@ final class MemberRun {
                         result.complete("");
                     } catch (StepFailure e) {
                         result.complete(e.trouble().cause());
+                    } catch (CancellationException e) {
+                        result.complete(e.getMessage());
                     }
                     daemon.log("OPERATOR " + title + ": " + result.join());
                 });
         return result;
+    }
+
+    /// The primary's host cannot leave while an operator keeps all standbys detached, as the leader reports.
+    private void attachSuccessors() {
+        ClusterRecord record = world.checker.lastRecord();
+        Members members = world.checker.lastMembers();
+        if (members.isStored() && record.detached().containsAll(members.ids(Member::isEligible))) {
+            world.cluster
+                    .leader()
+                    .ifPresent(leader ->
+                            members.ids(Member::isEligible)
+                                    .forEach(id ->
+                                            world.cluster
+                                                    .nodeOf(leader)
+                                                    .bridge
+                                                    .order(id, true, true, _ -> {})));
+        }
+    }
+
+    /// A survivor's daemon is killed at about the moment at which a first attempt writes the record.
+    private void interruptForce(List<SimPostgres> kept) {
+        world.checker.acceptsLossBeyond(kept);
+        List<Integer> ids = kept.stream().map(one -> one.id).toList();
+        SimHost first = kept.getFirst().host;
+        var before = first.copy.record().members();
+        var result = order(first.daemon.orElseThrow(), "force " + ids, node -> node.force(ids));
+        for (long end = world.now() + 30_000;
+                first.copy.record().members().equals(before)
+                        && !result.isDone()
+                        && world.now() < end; ) {
+            run.pass(1);
+        }
+        run.pass(world.chance.below(2) * (long) world.chance.below(500));
+        SimHost victim = world.chance.pick(kept).host;
+        victim.killDaemon();
+        run.pass(1000);
+        victim.startDaemon();
+        run.pass(5000);
     }
 
     /// Waits until no member is joining or leaving, and then switches off the removed hosts.
@@ -213,6 +270,7 @@ final class MemberRun {
                                 .toString());
             }
             run.pass(3000);
+            attachSuccessors();
             if (ids().stream().anyMatch(id -> !world.hosts.get(id).installed)) {
                 add();
             }

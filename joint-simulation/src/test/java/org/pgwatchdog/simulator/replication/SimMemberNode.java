@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
+import org.pgwatchdog.bridge.engine.BridgeEvent;
 import org.pgwatchdog.core.event.Event;
 import org.pgwatchdog.core.model.ClusterSnapshot;
 import org.pgwatchdog.core.model.NodeId;
@@ -27,9 +28,22 @@ record SimMemberNode(SimDaemon daemon) implements MemberNode {
         daemon.process.start(
                 "members-consult",
                 () -> {
+                    tellBridge(installed());
                     daemon.replication.members().orElseThrow().consult();
                     core.offer(new Event.OutsideReported(true, "the other hosts have been asked"));
                 });
+    }
+
+    private void tellBridge(Members members) {
+        if (members.isStored()) {
+            daemon.world
+                    .cluster
+                    .nodeOf(daemon)
+                    .bridge
+                    .offer(
+                            new BridgeEvent.MembersChanged(
+                                    members.ids(_ -> true), members.nextId()));
+        }
     }
 
     private CoreCluster.Node core() {
@@ -65,6 +79,7 @@ record SimMemberNode(SimDaemon daemon) implements MemberNode {
         daemon.world.checker.installed(members);
         daemon.host.members = members;
         core().offer(eventFor(members));
+        tellBridge(members);
         daemon.world.faults.failoverUnderWay();
         if (!members.has(id())) {
             daemon.after(100, daemon.host::killDaemon);
@@ -116,6 +131,12 @@ record SimMemberNode(SimDaemon daemon) implements MemberNode {
         return now.leaseRemaining().isPresent()
                 && now.term() > 0
                 && Event.MembersChanged.generationOf(now.term()) == generation;
+    }
+
+    @Override
+    public boolean keepsConfirmations() {
+        return daemon.world.plan.limits().confirmations()
+                != Members.usualConfirmations(daemon.world.founders);
     }
 
     @Override

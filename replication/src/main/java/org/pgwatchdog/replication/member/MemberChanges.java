@@ -20,6 +20,9 @@ public interface MemberChanges {
     /// other hosts are down. A repeated request completes an interrupted one.
     void force(List<Integer> kept) throws StepFailure;
 
+    /// Checks that [#force] is possible, and returns its consequences as sentences for the operator. Changes nothing.
+    List<String> checkForce(List<Integer> kept) throws StepFailure;
+
     /// Answers [MemberNode#exchange].
     Members exchange(Members ofSender);
 

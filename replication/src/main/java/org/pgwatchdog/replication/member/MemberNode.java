@@ -34,4 +34,7 @@ public interface MemberNode {
 
     /// The longest time for which a host can keep a lease, a permit or an address after it has lost the majority.
     Duration expiry();
+
+    /// Whether the operator has chosen how many standbys confirm each commit. Otherwise, that follows the number of members.
+    boolean keepsConfirmations();
 }

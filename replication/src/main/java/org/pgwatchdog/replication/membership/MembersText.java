@@ -17,6 +17,9 @@ public final class MembersText {
     private static final Pattern MEMBER =
             Pattern.compile("([0-9]{1,3})-([JGADL])-([0-9]{1,5})-([0-9a-f]+)-([0-9a-f]+)");
 
+    /// The names are written into configuration files, in which these characters have a meaning.
+    private static final Pattern NAME = Pattern.compile("[^\\p{Cc}'\\\\]{1,253}");
+
     /// The letter of each [Member.Stage].
     private static final Map<Member.Stage, String> LETTERS =
             Map.of(
@@ -32,6 +35,11 @@ public final class MembersText {
                     "L");
 
     private MembersText() {}
+
+    /// Whether a member can have this host name or `application_name`.
+    public static boolean isValidName(String name) {
+        return NAME.matcher(name).matches();
+    }
 
     public static String format(Members members) {
         return members.generation()
@@ -107,6 +115,7 @@ public final class MembersText {
     }
 
     private static String decoded(String digits) {
-        return new String(HexFormat.of().parseHex(digits), StandardCharsets.UTF_8);
+        return matching(NAME, new String(HexFormat.of().parseHex(digits), StandardCharsets.UTF_8))
+                .group();
     }
 }
