@@ -221,6 +221,15 @@ groups:
           summary: "{{ $labels.instance }} runs with its last good configuration, because its files are invalid"
           runbook: "`pgwatchdog check-config` shows the error. Correct it, and run `pgwatchdog reload`."
 
+      - alert: PgwatchdogFormerMemberWrote
+        expr: pgwatchdog_former_member_wrote == 1
+        for: 5s
+        labels:
+          severity: critical
+        annotations:
+          summary: "{{ $labels.instance }} has met a former member that accepted writes after the quorum was forced"
+          runbook: Save the commits that you need from that host, and run `pgwatchdog reload` on this one.
+
       - alert: PgwatchdogWitnessAway
         expr: pgwatchdog_witness_ready == 0
         for: 20s

@@ -89,7 +89,7 @@ release_primary() {
         echo "pgwatchdog has left the primary PostgreSQL server (process $pid) SUSPENDED, because another server may have replaced it."
         echo "If no other server is the primary, resume it with:  $resume"
     fi
-    echo 'To keep it as a single server, see "Dissolve a cluster" in docs/operate/hosts.md.'
+    echo 'To keep it as a single server, see docs/operate/dissolve.md.'
 }
 
 # Whether "pgwatchdog setup" has changed this pgpool.conf: for relay mode, or for managed mode.

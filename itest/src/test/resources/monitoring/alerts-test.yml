@@ -170,6 +170,14 @@ tests:
       - expr: count(ALERTS{alertname="PgwatchdogConfigurationInvalid", alertstate="firing", instance="a", severity="warning"})
         eval_time: 50s
         exp_samples: [{labels: '{}', value: 1}]
+  - name: a former member has accepted writes
+    interval: 5s
+    input_series:
+      - {series: 'pgwatchdog_former_member_wrote{instance="a"}', values: '0x3 1x20'}
+    promql_expr_test:
+      - expr: count(ALERTS{alertname="PgwatchdogFormerMemberWrote", alertstate="firing", instance="a", severity="critical"})
+        eval_time: 50s
+        exp_samples: [{labels: '{}', value: 1}]
   - name: the witness store is away
     interval: 5s
     input_series:

@@ -1,5 +1,6 @@
 package org.pgwatchdog.daemon;
 
+import java.io.IOException;
 import java.util.List;
 import java.util.function.BiConsumer;
 import java.util.function.Supplier;
@@ -25,7 +26,8 @@ record ConfigReload(
         RunOptions options,
         NoticeLog notices,
         Supplier<WatchdogSettings> current,
-        BiConsumer<WatchdogSettings, VipWiring> take) {
+        BiConsumer<WatchdogSettings, VipWiring> take,
+        MemberInstaller members) {
     private static final String CODE = "RELOAD";
 
     /// Reloads and returns a summary for the operator. Blocks while the files are read.
@@ -35,7 +37,7 @@ record ConfigReload(
                     refuse(problems.stream().map(ConfProblem::toString).toList());
             case SettingsResult.Loaded(WatchdogSettings next, List<ConfProblem> warnings) -> {
                 warnings.forEach(one -> notices.tell(CODE, NoticeLevel.WARN, one.toString()));
-                yield apply(SettingsDiff.between(current.get(), next));
+                yield applyWithMembers(next);
             }
         };
     }
@@ -47,6 +49,16 @@ record ConfigReload(
                 "this node runs with its last good configuration, because its files are invalid: "
                         + error
                         + ". Correct them, and run pgwatchdog reload");
+    }
+
+    private ControlAnswer applyWithMembers(WatchdogSettings next) {
+        synchronized (members) {
+            try {
+                return apply(SettingsDiff.between(current.get(), members.applyTo(next)));
+            } catch (IOException e) {
+                return refuse(List.of(String.valueOf(e.getMessage())));
+            }
+        }
     }
 
     private ControlAnswer apply(SettingsDiff diff) {
@@ -68,6 +80,9 @@ record ConfigReload(
         FallbackConfiguration.ofService(options.files(), options.nodeId())
                 .ifPresent(FallbackConfiguration::store);
         notices.resolve(NoticeLog.CONFIGURATION_INVALID, "the configuration files are valid again");
+        notices.resolve(
+                NoticeLog.FORMER_MEMBER_WROTE,
+                "the report about the writes of a former member is cleared");
         String applied =
                 diff.applied().isEmpty()
                         ? "no change to apply"

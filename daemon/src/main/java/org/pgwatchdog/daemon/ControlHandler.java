@@ -32,6 +32,8 @@ import org.pgwatchdog.daemon.control.HookNotice;
 import org.pgwatchdog.daemon.failover.OrderJson;
 import org.pgwatchdog.daemon.hosts.ClusterHosts;
 import org.pgwatchdog.daemon.loop.Driver;
+import org.pgwatchdog.daemon.members.MemberReply;
+import org.pgwatchdog.daemon.members.MemberRequest;
 import org.pgwatchdog.daemon.parameters.ParameterReport;
 import org.pgwatchdog.daemon.roles.LeaderChoice;
 import org.pgwatchdog.daemon.status.EventHistory;
@@ -102,6 +104,9 @@ final class ControlHandler implements ControlServer.Handler, Driver.Operators {
         /// Changes the configuration of all PostgreSQL servers; blocks.
         ControlAnswer configure(ControlRequest.Configure request);
 
+        /// Lists or changes the members; blocks.
+        MemberReply members(MemberRequest request);
+
         ControlAnswer reload();
 
         ControlAnswer dump();
@@ -155,6 +160,13 @@ final class ControlHandler implements ControlServer.Handler, Driver.Operators {
                     inBackground("change-key", () -> services.changeKey(change));
             case ControlRequest.Configure change ->
                     inBackground("configure", () -> services.configure(change));
+            case ControlRequest.Membership(MemberRequest change) ->
+                    inBackground(
+                            "members",
+                            () ->
+                                    ControlAnswer.of(
+                                            JsonParser.parseString(
+                                                    OrderJson.text(services.members(change)))));
             case ControlRequest.Dump _ -> inBackground("dump", services::dump);
             case ControlRequest.Notify(HookNotice notice) -> notice(notice);
         };

@@ -44,6 +44,10 @@ import org.pgwatchdog.daemon.key.LocalKey;
 import org.pgwatchdog.daemon.logging.LogSetup;
 import org.pgwatchdog.daemon.loop.CoreAnswers;
 import org.pgwatchdog.daemon.loop.ProcessClock;
+import org.pgwatchdog.daemon.members.LocalMember;
+import org.pgwatchdog.daemon.members.MemberReply;
+import org.pgwatchdog.daemon.members.MemberRequest;
+import org.pgwatchdog.daemon.members.MembersFile;
 import org.pgwatchdog.daemon.parameters.ParameterReport;
 import org.pgwatchdog.daemon.peer.PeerRequests;
 import org.pgwatchdog.daemon.peer.RequestChannel;
@@ -67,6 +71,7 @@ import org.pgwatchdog.daemon.wiring.StartupFailure;
 import org.pgwatchdog.daemon.wiring.VipGuards;
 import org.pgwatchdog.daemon.wiring.VipWiring;
 import org.pgwatchdog.replication.Order;
+import org.pgwatchdog.replication.membership.Members;
 import org.pgwatchdog.vip.InterfaceCondition;
 import org.pgwatchdog.vip.InterfaceMonitor;
 import org.pgwatchdog.vip.InterfaceReport;
@@ -118,6 +123,7 @@ public final class Daemon {
     private final ProtocolStack stack;
     private final NodeListeners listeners;
     private final ConfigReload reload;
+    private final MemberInstaller members;
     private final LocalKey localKey;
     private final PeerRequests peers;
     private final NodeBridge bridge;
@@ -132,8 +138,9 @@ public final class Daemon {
     /// Creates a node that has not opened anything yet.
     ///
     /// @throws StartupFailure if the configuration cannot work
-    public Daemon(RunOptions options, WatchdogSettings settings) throws StartupFailure {
-        this.settings = settings;
+    public Daemon(RunOptions options, WatchdogSettings configured) throws StartupFailure {
+        Members stored = MembersFile.of(configured).read();
+        this.settings = MemberInstaller.atStart(configured, stored);
         this.nodeHistory = new NodeHistory(settings, clock.get(), this::clusterNow, this::askPeer);
         this.notices = nodeHistory.notices();
         this.vip = VipWiring.of(settings);
@@ -170,7 +177,8 @@ public final class Daemon {
                                 commands),
                         controlHandler);
         this.databases =
-                new DatabaseServices(nodeForDatabases(options), bridge, controlHandler::handOverIf);
+                new DatabaseServices(
+                        nodeForDatabases(options, stored), bridge, controlHandler::handOverIf);
         this.localKey = localKeyOf(options);
         KeyRequests.register(peers, localKey);
         this.stack = stackFor(options, controlHandler);
@@ -178,7 +186,16 @@ public final class Daemon {
         this.roles = databases.roleWatch(watches, escalation, this::offer, controlHandler);
         this.reports = reportsOf(options);
         this.listeners = listenersOf(controlHandler, lease);
-        this.reload = new ConfigReload(options, notices, () -> this.settings, this::take);
+        this.members =
+                new MemberInstaller(
+                        new MemberInstaller.Parts(
+                                () -> this.settings,
+                                this::useMembers,
+                                stack,
+                                bridge,
+                                this::stop,
+                                notices));
+        this.reload = new ConfigReload(options, notices, () -> this.settings, this::take, members);
         this.interfaces =
                 new InterfaceMonitor(
                         settings.vip().monitoredInterfaces(),
@@ -228,7 +245,7 @@ public final class Daemon {
     }
 
     /// The watches do not exist yet when this is called.
-    private DatabaseServices.Node nodeForDatabases(RunOptions options) {
+    private DatabaseServices.Node nodeForDatabases(RunOptions options, Members stored) {
         NodeCondition condition =
                 new NodeCondition(
                         () -> !pools.said().orElse(true),
@@ -244,6 +261,8 @@ public final class Daemon {
                 this::clusterNow,
                 peers,
                 condition,
+                stored,
+                next -> members.apply(next),
                 notices);
     }
 
@@ -317,11 +336,20 @@ public final class Daemon {
     private void open() throws StartupFailure {
         vip.requireUsable();
         OwnAddress.require(settings);
+        LocalMember member = databases.members().local();
+        databases.members().register(requestChannel());
         try {
+            if (member.installed().isStored()) {
+                members.apply(member.installed());
+            }
             listeners.open(settings);
         } catch (IOException inTheWay) {
             throw StartupFailure.of(String.valueOf(inTheWay.getMessage()));
         }
+        Task<Boolean> consulted =
+                Task.run(
+                        "members-consult",
+                        () -> databases.members().changes().ifPresent(member::consult));
         listeners.keepSockets(loops.operators());
         bridge.open();
         // Only after the listeners are open: they prove that no other daemon of this node runs,
@@ -329,7 +357,14 @@ public final class Daemon {
         nodeHistory.open();
         restart.clear();
         databases.open();
-        stack.start(takeOnOrRemoveVip());
+        Duration vipStays = takeOnOrRemoveVip();
+        if (vipStays.isZero()) {
+            // A leader that has just restarted had the majority a moment ago.
+            consulted.join();
+        }
+        members.requireMembership();
+        stack.start(vipStays);
+        member.started();
         databases.fencing().coreStarted();
         databases.follower().use(settings);
         guards.whyMayLinger(vip).ifPresent(this::sayThatAddressMayLinger);
@@ -340,6 +375,7 @@ public final class Daemon {
         }
         try {
             stack.lifecheck().start();
+            members.started();
         } catch (IOException inTheWay) {
             throw StartupFailure.of(String.valueOf(inTheWay.getMessage()));
         }
@@ -500,6 +536,12 @@ public final class Daemon {
         stack.use(next);
     }
 
+    private void useMembers(WatchdogSettings next) {
+        settings = next;
+        LogSetup.nameHosts(ClusterHosts.of(next));
+        stack.use(next);
+    }
+
     private void retire(VirtualIp former) {
         watches.drift().retire(former);
     }
@@ -627,7 +669,7 @@ public final class Daemon {
             LOG.atLevel(reason.equals(NOT_STARTED) ? Level.DEBUG : Level.INFO)
                     .log("ending: {}", reason);
             stack.loop().end();
-            if (stopWanted && !restart.isSet()) {
+            if (stopWanted && !restart.isSet() && !members.isRemoved()) {
                 databases.fencing().release();
             }
             boolean released = releaseAddresses();
@@ -641,6 +683,7 @@ public final class Daemon {
                     bridge::close,
                     databases::close,
                     listeners::close,
+                    members::close,
                     nodeHistory::close,
                     faultDump::close);
             loops.close();
@@ -729,6 +772,11 @@ public final class Daemon {
             return CoreAnswers.await(clusterNow())
                     .map(now -> new KeyChange(settings, now, peers).run(request))
                     .orElseGet(() -> ControlAnswer.failed("the node is stopping or overloaded"));
+        }
+
+        @Override
+        public MemberReply members(MemberRequest request) {
+            return databases.members().answerOperator(request);
         }
 
         @Override

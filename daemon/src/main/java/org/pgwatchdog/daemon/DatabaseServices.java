@@ -30,6 +30,8 @@ import org.pgwatchdog.daemon.failover.OrderJson;
 import org.pgwatchdog.daemon.failover.ReplicationStatus;
 import org.pgwatchdog.daemon.failover.RolePassword;
 import org.pgwatchdog.daemon.http.DatabaseCheckPort;
+import org.pgwatchdog.daemon.members.LocalMember;
+import org.pgwatchdog.daemon.members.MemberRequests;
 import org.pgwatchdog.daemon.parameters.ParameterReport;
 import org.pgwatchdog.daemon.parameters.ParameterWatch;
 import org.pgwatchdog.daemon.peer.PeerRequests;
@@ -49,6 +51,8 @@ import org.pgwatchdog.database.PrimaryFence;
 import org.pgwatchdog.database.StandbyStart;
 import org.pgwatchdog.replication.Order;
 import org.pgwatchdog.replication.fitness.Role;
+import org.pgwatchdog.replication.member.MemberNode;
+import org.pgwatchdog.replication.membership.Members;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -61,6 +65,8 @@ final class DatabaseServices implements AutoCloseable {
 
     private final Node node;
     private final RecordMembers records;
+    private final LocalMember member;
+    private final MemberRequests memberRequests;
     private final Optional<ManagedReplication> replication;
     private final LocalFencing fencing;
     private final ClusterConfiguration configuration;
@@ -82,6 +88,8 @@ final class DatabaseServices implements AutoCloseable {
             Supplier<CompletableFuture<ClusterSnapshot>> snapshot,
             PeerRequests peers,
             NodeCondition condition,
+            Members members,
+            LocalMember.Installer installer,
             NoticeLog notices) {}
 
     /// Starts nothing, and does not use the core yet.
@@ -90,10 +98,24 @@ final class DatabaseServices implements AutoCloseable {
         WatchdogSettings settings = node.settings().get();
         this.node = node;
         this.records = new RecordMembers(settings, node.peers());
+        this.member =
+                new LocalMember(
+                        new LocalMember.Node(
+                                node.options(),
+                                node.settings(),
+                                node.snapshot(),
+                                node.peers(),
+                                records,
+                                this::acceptsWrites,
+                                node.installer(),
+                                node.notices()),
+                        node.members());
         this.replication =
                 bridge.pool()
                         .filter(_ -> settings.replication().managed())
                         .map(this::replicationOf);
+        this.memberRequests =
+                new MemberRequests(member, replication.flatMap(ManagedReplication::members));
         this.fencing =
                 new LocalFencing(
                         serversToFence(settings),
@@ -133,6 +155,14 @@ final class DatabaseServices implements AutoCloseable {
         bridge.pool().ifPresent(this::connect);
     }
 
+    private boolean acceptsWrites() {
+        return fencing.writePermission().kind() == WritePermission.Kind.PERMITTED;
+    }
+
+    MemberRequests members() {
+        return memberRequests;
+    }
+
     private PrimaryFollower followerOf(NodeBridge bridge, PrimaryFollower.Handover handover) {
         NodeId local = node.settings().get().cluster().localId();
         return new PrimaryFollower(
@@ -167,7 +197,17 @@ final class DatabaseServices implements AutoCloseable {
                 node.settings().get(),
                 node.options().keyFile(),
                 new ManagedReplication.Node(
-                        node.snapshot(), node.core(), node.peers(), records, node.notices()),
+                        node.settings(),
+                        Optional.<MemberNode>of(member)
+                                .filter(_ ->
+                                        node.members().isStored()
+                                                || LocalMember.obstacle(node.settings().get())
+                                                        .isEmpty()),
+                        node.snapshot(),
+                        node.core(),
+                        node.peers(),
+                        records,
+                        node.notices()),
                 pool.bridge(),
                 pool.clients());
     }
@@ -232,7 +272,7 @@ final class DatabaseServices implements AutoCloseable {
     /// Starts the other services, and returns at once. Call it when the bridge runs and this node answers its peers.
     void start() {
         replication.ifPresent(ManagedReplication::start);
-        configuration.start();
+        configuration.start(member::checkFiles);
         parameters.start();
         readiness.start();
         primaryAddress.ifPresent(PrimaryAddress::start);

@@ -194,6 +194,17 @@ final class ModernStack implements ProtocolStack {
     }
 
     @Override
+    public void excludeEarlierReleases() throws IOException {
+        votes.hideFromEarlierReleases();
+    }
+
+    @Override
+    public void changeMembers(WatchdogSettings next, Event.MembersChanged members) {
+        mesh.reconfigure(next.cluster(), new PeerMessageCodec(authentication));
+        offer(members);
+    }
+
+    @Override
     public void use(WatchdogSettings next) {
         authentication.use(next.auth().key(), next.auth().accepted());
         security.use(next.peerTls());

@@ -119,7 +119,7 @@ final class PrimaryAddress {
     }
 
     private List<NodeId> peers() {
-        return settings.cluster().remotes().stream().map(NodeAddress::id).toList();
+        return node.settings().get().cluster().remotes().stream().map(NodeAddress::id).toList();
     }
 
     /// Removes the address if an earlier process has left it here. Call it before this node answers its peers.

@@ -58,6 +58,12 @@ interface ProtocolStack extends AutoCloseable {
         return List.of();
     }
 
+    /// Keeps an earlier release on this host from voting. Blocks.
+    default void excludeEarlierReleases() throws IOException {}
+
+    /// Connects to other members, and has the core count their votes. [#use] must follow.
+    default void changeMembers(WatchdogSettings next, Event.MembersChanged members) {}
+
     /// Applies a reloaded configuration. It differs only in settings that can change at run time.
     void use(WatchdogSettings next);
 

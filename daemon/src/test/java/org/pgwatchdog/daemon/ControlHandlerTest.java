@@ -23,6 +23,8 @@ import org.pgwatchdog.daemon.control.ControlRequest;
 import org.pgwatchdog.daemon.control.HookEvent;
 import org.pgwatchdog.daemon.control.HookNotice;
 import org.pgwatchdog.daemon.hosts.ClusterHosts;
+import org.pgwatchdog.daemon.members.MemberReply;
+import org.pgwatchdog.daemon.members.MemberRequest;
 import org.pgwatchdog.daemon.parameters.ParameterReport;
 import org.pgwatchdog.daemon.roles.LeaderChoice;
 import org.pgwatchdog.daemon.status.EventHistory;
@@ -106,6 +108,11 @@ class ControlHandlerTest {
 
     /// Works on notices until the test lets it.
     private final class BusyServices implements ControlHandler.Services {
+        @Override
+        public MemberReply members(MemberRequest request) {
+            throw new UnsupportedOperationException();
+        }
+
         @Override
         public LeaderChoice chooseLeader(Optional<NodeId> wanted, boolean automatic) {
             return LeaderChoice.accept(wanted);

@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.pgwatchdog.bridge.access.ClientHold;
 import org.pgwatchdog.bridge.access.NoPool;
 import org.pgwatchdog.bridge.access.PcpPool;
@@ -44,10 +45,29 @@ final class BridgeParts {
     private final BridgeSettings bridge;
     private final DatabaseDriver.Secrets secrets;
 
+    /// The backends that the local Pgpool-II may know, by number. It keeps a former member until it is restarted.
+    private final List<Endpoint> endpoints = new CopyOnWriteArrayList<>();
+
+    private volatile BridgeSettings current;
+
     BridgeParts(WatchdogSettings all, DatabaseDriver.Secrets secrets) {
         this.all = all;
         this.secrets = secrets;
         this.bridge = all.bridge();
+        this.current = bridge;
+        use(bridge);
+    }
+
+    /// Applies a change of the members to the parts that have been created.
+    void use(BridgeSettings next) {
+        current = next;
+        next.backends().stream()
+                .skip(endpoints.size())
+                .forEach(one -> endpoints.add(new Endpoint(one.host(), one.port())));
+    }
+
+    BridgeSettings current() {
+        return current;
     }
 
     /// Whether the local pgpool can be queried and changed over PCP.
@@ -119,13 +139,7 @@ final class BridgeParts {
     PoolAccess pool(ClientHold hold) {
         PoolTraces traces = traces();
         boolean streaming = bridge.clusteringMode() == ClusteringMode.STREAMING_REPLICATION;
-        var sessions =
-                new PoolSessions(
-                        traces,
-                        bridge.backends().stream()
-                                .map(one -> new Endpoint(one.host(), one.port()))
-                                .toList(),
-                        new KernelReset());
+        var sessions = new PoolSessions(traces, endpoints, new KernelReset());
         return pcp().map(client ->
                         new PcpPool(client, traces, sessions, entrance(), streaming).holding(hold))
                 .<PoolAccess>map(
@@ -164,8 +178,9 @@ final class BridgeParts {
     }
 
     HookAccess hooks() {
+        var runner = new HookRunner(new CommandRunner());
         return new FollowGuard(
-                new ShellHooks(new HookRunner(new CommandRunner()), bridge),
+                call -> new ShellHooks(runner, current).run(call),
                 () -> FollowScript.deletesUnasked(bridge.commands().followPrimary()).isPresent(),
                 new PrimaryLivenessProbe(bridge.backends(), this::isSynchronous),
                 FollowGuard.PROBATION);

@@ -43,6 +43,7 @@ import org.pgwatchdog.daemon.failover.HostFailureDetector;
 import org.pgwatchdog.daemon.failover.ManagedReplication;
 import org.pgwatchdog.daemon.status.NoticeLog;
 import org.pgwatchdog.replication.SlowServers;
+import org.pgwatchdog.replication.membership.Members;
 import org.pgwatchdog.replication.rules.Trouble;
 import org.pgwatchdog.wire.pcp.PcpNode;
 
@@ -53,6 +54,7 @@ public final class BridgedPool implements LocalPool, HostFailureDetector.Listene
     private static final Duration FAILOVER_HOLD = Duration.ofSeconds(2);
 
     private final BackendStatusCache ledger = new BackendStatusCache(InstantSource.system());
+    private final BridgeParts parts;
     private final PoolAccess pool;
     private final ClientHold clients;
     private final PoolBridge bridge;
@@ -88,7 +90,7 @@ public final class BridgedPool implements LocalPool, HostFailureDetector.Listene
     }
 
     public BridgedPool(WatchdogSettings settings, DatabaseDriver.Secrets secrets, Node node) {
-        BridgeParts parts = new BridgeParts(settings, secrets);
+        this.parts = new BridgeParts(settings, secrets);
         this.clients = parts.clientHold();
         this.pool = parts.pool(clients);
         this.core = node.core();
@@ -116,7 +118,7 @@ public final class BridgedPool implements LocalPool, HostFailureDetector.Listene
                                         new InetSocketAddress(at.host(), at.port()),
                                         settings.bridge().pcpConf(),
                                         new PcpService(
-                                                settings.bridge(),
+                                                parts::current,
                                                 bridge,
                                                 ledger,
                                                 databases,
@@ -159,6 +161,14 @@ public final class BridgedPool implements LocalPool, HostFailureDetector.Listene
     public void useReplication(ManagedReplication managed) {
         replication = Optional.of(managed);
         ledger.onChange(managed::changed);
+    }
+
+    /// Applies a change of the members. Returns at once.
+    public void changeMembers(WatchdogSettings next, Members members) {
+        parts.use(next.bridge());
+        hostFailures.use(next);
+        bridge.offer(new BridgeEvent.MembersChanged(members.ids(_ -> true), members.nextId()));
+        databases.use(next.bridge());
     }
 
     /// Carries out changes of the backend status.

@@ -64,7 +64,12 @@ public final class DatabaseDriver implements DatabaseAccess, AutoCloseable {
     private volatile Optional<HealthCheck> healthCheck = Optional.empty();
     private volatile Optional<ReplicationCheck> onDemand = Optional.empty();
     private volatile TimeLimit replicationIsCurrent = new TimeLimit(Duration.ZERO);
-    private final List<BackendTarget> targets;
+    private final Secrets secrets;
+    private volatile List<BackendTarget> targets;
+
+    /// Starts the checks for the current targets; does nothing before [#start] and after [#close].
+    private Runnable checks = () -> {};
+
     private final BackendProbe probe = new BackendProbe();
 
     /// Has connections of its own: a login that began while this host was cut off takes seconds to fail.
@@ -92,6 +97,7 @@ public final class DatabaseDriver implements DatabaseAccess, AutoCloseable {
             BackendStatusCache ledger,
             BackendWarnings doubts) {
         this.doubts = doubts;
+        this.secrets = secrets;
         BridgeSettings bridge = settings.bridge();
         this.managed = bridge.mode() == BridgeSettings.Mode.MANAGED;
         this.ledger = ledger;
@@ -117,7 +123,31 @@ public final class DatabaseDriver implements DatabaseAccess, AutoCloseable {
     ///
     /// @param poolTellsReasons whether it can be found out why the local pgpool detaches a backend
     /// @param slowness present with `manage_replication`
-    void start(
+    synchronized void start(
+            Consumer<BridgeEvent> listener,
+            BooleanSupplier poolTellsReasons,
+            Optional<SlownessEvidence> slowness) {
+        checks = () -> startChecks(listener, poolTellsReasons, slowness);
+        checks.run();
+    }
+
+    /// Checks the backends of these settings from now on. Returns at once.
+    synchronized void use(BridgeSettings bridge) {
+        List<BackendTarget> next = BackendTargets.of(bridge, secrets).targets(factor);
+        if (!next.stream()
+                .map(BackendTarget::id)
+                .toList()
+                .equals(targets.stream().map(BackendTarget::id).toList())) {
+            targets = next;
+            // The check of a failed host takes seconds to end.
+            List<Runnable> former = List.copyOf(stops);
+            stops.clear();
+            Task.run("end-health-checks", () -> former.forEach(Runnable::run));
+            checks.run();
+        }
+    }
+
+    private void startChecks(
             Consumer<BridgeEvent> listener,
             BooleanSupplier poolTellsReasons,
             Optional<SlownessEvidence> slowness) {
@@ -145,13 +175,13 @@ public final class DatabaseDriver implements DatabaseAccess, AutoCloseable {
                 onDemand = Optional.of(followersCheck);
             }
         } else {
-            OldPoolChecks checks =
+            OldPoolChecks old =
                     new OldPoolChecks(
                             targets,
                             id -> !poolTellsReasons.getAsBoolean() && ledger.isWatched(id),
                             listener);
-            stops.add(checks::close);
-            checks.start();
+            stops.add(old::close);
+            old.start();
         }
         // With managed replication, the health check loads JDBC, and a failover uses the open
         // sessions.
@@ -353,7 +383,8 @@ public final class DatabaseDriver implements DatabaseAccess, AutoCloseable {
     }
 
     @Override
-    public void close() {
+    public synchronized void close() {
+        checks = () -> {};
         stops.forEach(Runnable::run);
         probe.close();
         secondProbe.close();

@@ -29,7 +29,7 @@ import org.pgwatchdog.wire.pcp.PcpNode;
 /// @param ledger with `databases` and `pool`, the data of the backends that the core does not have
 /// @param objection returns why a backend should not become the primary; blocks
 record PcpService(
-        BridgeSettings settings,
+        Supplier<BridgeSettings> settings,
         PoolBridge bridge,
         BackendStatusCache ledger,
         DatabaseDriver databases,
@@ -43,7 +43,8 @@ record PcpService(
 
     @Override
     public CompletionStage<Reply<Integer>> nodeCount() {
-        return CompletableFuture.completedFuture(new Reply.Given<>(settings.backends().size()));
+        return CompletableFuture.completedFuture(
+                new Reply.Given<>(settings.get().backends().size()));
     }
 
     @Override
@@ -62,9 +63,11 @@ record PcpService(
 
     private List<PcpNode> nodes(Optional<BackendStatuses> book) {
         double weights =
-                settings.backends().stream().mapToDouble(BridgeSettings.Backend::weight).sum();
+                settings.get().backends().stream()
+                        .mapToDouble(BridgeSettings.Backend::weight)
+                        .sum();
         List<PcpNode> nodes = new ArrayList<>();
-        for (BridgeSettings.Backend backend : settings.backends()) {
+        for (BridgeSettings.Backend backend : settings.get().backends()) {
             boolean quarantined = ledger.quarantined().contains(backend.id());
             boolean primary =
                     book.map(known -> known.primaryNodeId() == backend.id()).orElse(false);
@@ -101,7 +104,7 @@ record PcpService(
 
     /// The replication delay as a time, which natives of 4.4 and later report if the threshold is a time.
     private Optional<Duration> delayByTime(int id) {
-        return settings.replication().delayThresholdByTime().isZero()
+        return settings.get().replication().delayThresholdByTime().isZero()
                 ? Optional.empty()
                 : replication(id).flatMap(BackendReplication::delay);
     }
@@ -130,7 +133,7 @@ record PcpService(
     }
 
     private PcpNode.Role roleOf(boolean primary) {
-        if (settings.clusteringMode().hasPrimary()) {
+        if (settings.get().clusteringMode().hasPrimary()) {
             return primary ? PcpNode.Role.PRIMARY : PcpNode.Role.STANDBY;
         }
         return primary ? PcpNode.Role.MAIN : PcpNode.Role.REPLICA;
@@ -163,7 +166,9 @@ record PcpService(
     }
 
     private boolean isConfigured(int id) {
-        return id >= 0 && id < settings.backends().size() && settings.backends().get(id).isUsed();
+        return id >= 0
+                && id < settings.get().backends().size()
+                && settings.get().backends().get(id).isUsed();
     }
 
     private CompletionStage<Reply<PcpAccepted>> requestPromotion(int id, boolean switchover) {

@@ -55,6 +55,7 @@ public final class ClusterConfiguration implements AutoCloseable {
     private final ConfigurationKeeper keeper;
     private final ConfigurationRequests requests;
     private final PeriodicWatch watch;
+    private volatile Runnable otherFiles = () -> {};
 
     /// Reads this node's copy, and registers the handlers.
     public ClusterConfiguration(
@@ -73,7 +74,9 @@ public final class ClusterConfiguration implements AutoCloseable {
         this.store =
                 new ConfigurationStore(
                         settings.get().control().stateDirectory().resolve(name), cluster.localId());
-        this.exchange = new StoreExchange(store, peers, cluster.remotes().size() + 1, witness);
+        this.exchange =
+                new StoreExchange(
+                        store, peers, () -> settings.get().cluster().nodes().size(), witness);
         List<ServerReconciler> servers =
                 replication.stream()
                         .flatMap(managed -> managed.configurators().stream())
@@ -98,11 +101,15 @@ public final class ClusterConfiguration implements AutoCloseable {
     }
 
     /// Returns at once.
-    public void start() {
+    ///
+    /// @param check runs in each period, and must not block
+    public void start(Runnable check) {
+        otherFiles = check;
         watch.runIf(replication.isPresent());
     }
 
     private void keepUp() {
+        otherFiles.run();
         exchange.keepUp(reachable());
         keeper.keepUp();
     }

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.IntSupplier;
 import org.pgwatchdog.command.time.Task;
 import org.pgwatchdog.command.time.TimeLimit;
 import org.pgwatchdog.core.model.NodeId;
@@ -46,7 +47,7 @@ final class StoreExchange {
 
     private final ConfigurationStore store;
     private final PeerRequests peers;
-    private final int nodes;
+    private final IntSupplier nodes;
     private final Optional<WitnessStore> witness;
     private final Map<NodeId, Contact> contacts = new ConcurrentHashMap<>();
     private volatile TimeLimit witnessRead = new TimeLimit(Duration.ZERO);
@@ -67,7 +68,7 @@ final class StoreExchange {
     StoreExchange(
             ConfigurationStore store,
             PeerRequests peers,
-            int nodes,
+            IntSupplier nodes,
             Optional<WitnessStore> witness) {
         this.store = store;
         this.peers = peers;
@@ -148,7 +149,8 @@ final class StoreExchange {
     /// @param holders the result of [#mergeWith]
     boolean completeMajority(List<NodeId> holders) {
         int copies = holders.size() + (store.merge(List.of()) ? 1 : 0);
-        return copies > nodes / 2 || (copies > 0 && raiseWitness(store.changes().highestVersion()));
+        return copies > nodes.getAsInt() / 2
+                || (copies > 0 && raiseWitness(store.changes().highestVersion()));
     }
 
     /// The version in the witness store while the other node cannot be reached, and otherwise zero. Returns at once.

@@ -1,5 +1,6 @@
 package org.pgwatchdog.daemon.control;
 
+import com.google.gson.JsonParser;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -9,6 +10,7 @@ import org.pgwatchdog.core.model.NodeId;
 import org.pgwatchdog.daemon.failover.OrderJson;
 import org.pgwatchdog.daemon.json.JsonIn;
 import org.pgwatchdog.daemon.json.JsonOut;
+import org.pgwatchdog.daemon.members.MemberRequest;
 import org.pgwatchdog.replication.ConfigurationChange;
 import org.pgwatchdog.replication.Order;
 
@@ -109,6 +111,9 @@ public sealed interface ControlRequest {
         }
     }
 
+    /// Lists or changes the members. The answer's data are the reply.
+    record Membership(MemberRequest request) implements ControlRequest {}
+
     /// The value of the JSON key `command`.
     default String command() {
         return switch (this) {
@@ -130,6 +135,7 @@ public sealed interface ControlRequest {
             case Database _ -> "database";
             case ChangeKey _ -> "change-key";
             case Configure _ -> "configure";
+            case Membership _ -> "members";
         };
     }
 
@@ -141,6 +147,10 @@ public sealed interface ControlRequest {
             case Database(Order order) -> order.kind().limit().plus(ControlLimits.ANSWER_TIMEOUT);
             case ChangeKey _ -> ControlLimits.KEY_CHANGE_TIMEOUT;
             case Configure _ -> ControlLimits.CONFIGURE_TIMEOUT;
+            case Membership(MemberRequest request) ->
+                    request.kind() == MemberRequest.Kind.FORCE
+                            ? Order.Kind.REPLACE_PRIMARY.totalLimit()
+                            : ControlLimits.ANSWER_TIMEOUT;
             case Doctor(_, _, Duration limit) -> limit.plus(ControlLimits.DOCTOR_ALLOWANCE);
             case Status _,
                     Hosts _,
@@ -170,6 +180,8 @@ public sealed interface ControlRequest {
             case Doctor(List<String> files, boolean fix, Duration limit) ->
                     json.put("files", files).put("fix", fix).put("limitMs", limit.toMillis());
             case Notify(HookNotice notice) -> notice.addTo(json);
+            case Membership(MemberRequest request) ->
+                    json.put("request", JsonParser.parseString(OrderJson.text(request)));
             case Database(Order order) -> json.put("order", OrderJson.of(order));
             case ChangeKey(String currentKey, Optional<String> newKey) ->
                     json.put("currentKey", currentKey).putIfPresent("newKey", newKey);
@@ -218,6 +230,9 @@ public sealed interface ControlRequest {
             case "explain-primary" -> new ExplainPrimary();
             case "doctor" -> doctor(json);
             case "dump" -> new Dump();
+            case "members" ->
+                    new Membership(
+                            OrderJson.read(json.object("request").members(), MemberRequest.class));
             case "database" -> new Database(OrderJson.order(json.object("order").members()));
             case "change-key" ->
                     new ChangeKey(json.text("currentKey"), json.optional("newKey", json::text));

@@ -64,7 +64,7 @@ public final class HostFailureDetector implements AutoCloseable {
     /// The time for PostgreSQL to start a process for a new connection.
     private static final Duration ACCEPT_MAX = Duration.ofSeconds(2);
 
-    private final WatchdogSettings settings;
+    private volatile WatchdogSettings settings;
     private final Supplier<CompletableFuture<ClusterSnapshot>> cluster;
     private final BiFunction<Backend, Question, Answer> answers;
     private final Listener listener;
@@ -124,6 +124,11 @@ public final class HostFailureDetector implements AutoCloseable {
         this.answers = answers;
         this.listener = listener;
         this.factor = settings.timeoutFactor();
+    }
+
+    /// Watches the hosts of these settings from now on.
+    public void use(WatchdogSettings next) {
+        settings = next;
     }
 
     public void start() {

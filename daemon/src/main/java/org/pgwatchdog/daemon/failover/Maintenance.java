@@ -120,7 +120,7 @@ public final class Maintenance {
             Reply reply =
                     latest > generation
                             ? setHere(false, latest)
-                            : confirm(2 * agreeing > cluster.nodes().size());
+                            : confirm(2 * (cluster.nodes().size() - agreeing) < cluster.voters());
             String failure = reply.failure().toString();
             if (!reply.succeeded() && !failure.equals(lastFailure)) {
                 cluster.tell(

@@ -35,6 +35,9 @@ import org.pgwatchdog.replication.ServerConfigurator;
 import org.pgwatchdog.replication.ServerReadiness;
 import org.pgwatchdog.replication.SlowServers;
 import org.pgwatchdog.replication.epoch.RecordAuthority;
+import org.pgwatchdog.replication.member.MemberChanges;
+import org.pgwatchdog.replication.member.MemberNode;
+import org.pgwatchdog.replication.membership.Members;
 import org.pgwatchdog.replication.rules.ClusterView;
 import org.pgwatchdog.replication.rules.MaintenanceMode;
 import org.pgwatchdog.replication.rules.Report;
@@ -53,7 +56,11 @@ public final class ManagedReplication implements ReplicationAccess, AutoCloseabl
     /// What it needs of its node.
     ///
     /// @param snapshot the cluster as the core sees it now
+    /// @param settings returns the settings in force
+    /// @param member empty if the members cannot change
     public record Node(
+            Supplier<WatchdogSettings> settings,
+            Optional<MemberNode> member,
             Supplier<CompletableFuture<ClusterSnapshot>> snapshot,
             Consumer<Event> core,
             PeerRequests peers,
@@ -74,7 +81,12 @@ public final class ManagedReplication implements ReplicationAccess, AutoCloseabl
         this.replication =
                 new Replication(plan, ReplicationWiring.limitsOf(settings), servers, cluster);
         replication.setCrashRecoveryTimeout(settings.crashRecoveryTimeout());
-        this.password = new RolePassword(settings, plan, servers, cluster);
+        this.password =
+                new RolePassword(
+                        settings,
+                        () -> ReplicationWiring.planOf(node.settings().get(), keyFile),
+                        servers,
+                        cluster);
         this.local = Set.copyOf(servers.keySet());
         var logins = new ClusterLogins(plan, DerivedLogins.checkUsers(settings.bridge()));
         this.configurators = replication.configurators(logins);
@@ -88,6 +100,11 @@ public final class ManagedReplication implements ReplicationAccess, AutoCloseabl
     /// This node's part in changing the password of `replication_user`.
     public RolePassword password() {
         return password;
+    }
+
+    /// Empty if the members cannot change.
+    public Optional<MemberChanges> members() {
+        return replication.members();
     }
 
     /// Distinguishes slow servers from failed ones.
@@ -261,7 +278,8 @@ public final class ManagedReplication implements ReplicationAccess, AutoCloseabl
                 advice.vacancy(replication::vacancy),
                 Optional.of(advice.adapt(replication.forecast(reports))),
                 cluster.localRecord().record().detached(),
-                advice.inMaintenance());
+                advice.inMaintenance(),
+                members().map(changes -> changes.exchange(Members.NONE)));
     }
 
     /// The role of this host's server; empty unless there is exactly one. Blocks for half a second at most.

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -41,6 +42,8 @@ import org.pgwatchdog.replication.RecordMember;
 import org.pgwatchdog.replication.Reply;
 import org.pgwatchdog.replication.epoch.FullCopy;
 import org.pgwatchdog.replication.epoch.Terms;
+import org.pgwatchdog.replication.member.MemberNode;
+import org.pgwatchdog.replication.membership.Members;
 import org.pgwatchdog.replication.rules.ClusterView;
 import org.pgwatchdog.replication.rules.RecordCopy;
 
@@ -133,11 +136,12 @@ final class NodeCluster implements Cluster, Nodes {
 
     @Override
     public boolean hasDaemon(int backend) {
-        return snapshot()
-                .map(now ->
-                        nodesBeside(backend).stream()
-                                .anyMatch(id -> Leadership.isPgwatchdog(now, id)))
-                .orElse(true);
+        return node.settings().get().storesMembers()
+                || snapshot()
+                        .map(now ->
+                                nodesBeside(backend).stream()
+                                        .anyMatch(id -> Leadership.isPgwatchdog(now, id)))
+                        .orElse(true);
     }
 
     @Override
@@ -151,7 +155,13 @@ final class NodeCluster implements Cluster, Nodes {
 
     @Override
     public Optional<String> failoverObstacle(int primary, boolean hostLost) {
-        Set<NodeId> lost = hostLost ? nodesBeside(primary) : Set.of();
+        Set<NodeId> lost = new TreeSet<>(hostLost ? nodesBeside(primary) : Set.of());
+        // A member without a vote is as good as lost for the quorum.
+        storedMembers()
+                .ifPresent(all ->
+                        nodes().stream()
+                                .filter(id -> !all.voters().contains(id.value()))
+                                .forEach(lost::add));
         return snapshot().flatMap(now -> obstacles.find(now, primary, lost));
     }
 
@@ -175,6 +185,10 @@ final class NodeCluster implements Cluster, Nodes {
 
     /// The nodes on the host of this backend. Only the first call waits for a name server.
     Set<NodeId> nodesBeside(int backend) {
+        WatchdogSettings current = node.settings().get();
+        if (current.storesMembers() && backend >= 0) {
+            return Set.of(NodeId.of(backend));
+        }
         if (backend < 0 || backend >= settings.bridge().backends().size()) {
             return Set.of();
         }
@@ -291,8 +305,19 @@ final class NodeCluster implements Cluster, Nodes {
     public List<NodeId> nodes() {
         return Stream.concat(
                         Stream.of(settings.cluster().localId()),
-                        settings.cluster().remotes().stream().map(one -> one.id()))
+                        node.settings().get().cluster().remotes().stream().map(one -> one.id()))
                 .toList();
+    }
+
+    private Optional<Members> storedMembers() {
+        return node.member().map(MemberNode::installed).filter(Members::isStored);
+    }
+
+    @Override
+    public int voters() {
+        return storedMembers()
+                .map(all -> Math.min(all.voters().size(), all.formerVoters().size()))
+                .orElseGet(() -> nodes().size());
     }
 
     @Override
@@ -465,6 +490,11 @@ final class NodeCluster implements Cluster, Nodes {
                         now.flatMap(it -> it.node(id.value()))
                                 .filter(one -> one.kind() == NodeSnapshot.Kind.PGWATCHDOG)
                                 .isPresent());
+    }
+
+    @Override
+    public Optional<MemberNode> memberNode() {
+        return node.member();
     }
 
     @Override

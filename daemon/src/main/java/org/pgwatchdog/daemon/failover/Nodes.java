@@ -12,6 +12,11 @@ interface Nodes {
     /// All configured nodes, including this one.
     List<NodeId> nodes();
 
+    /// The size of the smallest set of voters of which a decision needs a majority.
+    default int voters() {
+        return nodes().size();
+    }
+
     /// The nodes on the primary's host.
     Set<NodeId> besidePrimary();
 

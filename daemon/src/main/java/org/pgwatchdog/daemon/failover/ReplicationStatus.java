@@ -9,6 +9,7 @@ import java.util.Set;
 import org.pgwatchdog.command.progress.StepProgress;
 import org.pgwatchdog.daemon.json.JsonOut;
 import org.pgwatchdog.daemon.status.HistoryEntry;
+import org.pgwatchdog.replication.membership.Members;
 import org.pgwatchdog.replication.rules.Details;
 import org.pgwatchdog.replication.rules.Forecast;
 import org.pgwatchdog.replication.rules.MaintenanceMode;
@@ -23,12 +24,14 @@ import org.pgwatchdog.replication.rules.Trouble;
 /// @param forecast what a failover would do now; empty without `manage_replication`
 /// @param detached the standbys that an operator has detached, according to this node's copy of the cluster record
 /// @param isInMaintenance whether this node or the node of any backend is in maintenance mode
+/// @param members empty if the members of this cluster cannot change
 public record ReplicationStatus(
         List<Report> reports,
         Optional<String> vacancy,
         Optional<Forecast> forecast,
         Set<Integer> detached,
-        boolean isInMaintenance) {
+        boolean isInMaintenance,
+        Optional<Members> members) {
     public static final ReplicationStatus NONE = new ReplicationStatus(List.of(), Optional.empty());
 
     private static final long SHORT_STEP_MILLIS = 2_000;
@@ -55,12 +58,28 @@ public record ReplicationStatus(
     /// A status in which an operator has detached no standby.
     public ReplicationStatus(
             List<Report> reports, Optional<String> vacancy, Optional<Forecast> forecast) {
-        this(reports, vacancy, forecast, Set.of(), MaintenanceMode.isReported(reports));
+        this(
+                reports,
+                vacancy,
+                forecast,
+                Set.of(),
+                MaintenanceMode.isReported(reports),
+                Optional.empty());
     }
 
     /// A status without a forecast.
     public ReplicationStatus(List<Report> reports, Optional<String> vacancy) {
         this(reports, vacancy, Optional.empty());
+    }
+
+    /// Whether this backend number belongs to no current member of a cluster that stores its members.
+    public boolean isVacated(int backend) {
+        return members.filter(all -> all.isStored() && !all.has(backend)).isPresent();
+    }
+
+    /// The stage of a node as a member; empty if the members cannot change.
+    public Optional<String> stageOf(int node) {
+        return members.flatMap(all -> all.find(node)).map(member -> word(member.stage()));
     }
 
     public Optional<Report> of(int backend) {

@@ -13,6 +13,7 @@ import org.pgwatchdog.database.LocalServer;
 import org.pgwatchdog.database.PrimaryFence;
 import org.pgwatchdog.database.rebuild.RebuildOptions;
 import org.pgwatchdog.replication.ReplicationPlan;
+import org.pgwatchdog.replication.membership.Members;
 import org.pgwatchdog.replication.rules.FailoverLimits;
 import org.pgwatchdog.replication.rules.SynchronousMode;
 import org.pgwatchdog.replication.slots.SlotPolicy;
@@ -68,8 +69,12 @@ public final class ReplicationWiring {
     }
 
     /// Among backends of equal priority, one with `DISALLOW_TO_FAILOVER` comes last, because it could not be replaced as the primary.
+    /// A member that joins later has the default priority.
     private static Map<Integer, Integer> ranksOf(WatchdogSettings settings) {
         Map<Integer, Integer> ranks = new TreeMap<>();
+        for (int future = settings.bridge().backends().size(); future < Members.IDS; future++) {
+            ranks.put(future, 2);
+        }
         for (BridgeSettings.Backend backend : settings.bridge().backends()) {
             int rank = 2 * settings.failoverPriority(backend.id());
             ranks.put(

@@ -7,6 +7,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Supplier;
 import org.pgwatchdog.bridge.conf.KeyFile;
 import org.pgwatchdog.bridge.conf.WatchdogSettings;
 import org.pgwatchdog.database.LocalServer;
@@ -31,16 +32,18 @@ public final class RolePassword {
 
     private final WatchdogSettings settings;
     private final ReplicationPlan plan;
+    private final Supplier<List<ReplicationPlan.Member>> members;
     private final Map<Integer, LocalServer> servers;
     private final Cluster cluster;
 
     RolePassword(
             WatchdogSettings settings,
-            ReplicationPlan plan,
+            Supplier<ReplicationPlan> current,
             Map<Integer, LocalServer> servers,
             Cluster cluster) {
         this.settings = settings;
-        this.plan = plan;
+        this.plan = current.get();
+        this.members = () -> current.get().members();
         this.servers = servers;
         this.cluster = cluster;
     }
@@ -69,7 +72,7 @@ public final class RolePassword {
             if (!Files.isWritable(file())) {
                 throw new IOException("the service user cannot write " + file());
             }
-            for (ReplicationPlan.Member member : plan.members()) {
+            for (ReplicationPlan.Member member : members.get()) {
                 if (!cluster.hasDaemon(member.backend())) {
                     throw new IOException(
                             "no pgwatchdog runs on the host of backend "
@@ -115,7 +118,7 @@ public final class RolePassword {
     public void follow(List<String> keys) throws IOException {
         int backend = cluster.view().primary();
         Optional<ReplicationPlan.Member> primary =
-                plan.members().stream().filter(member -> member.backend() == backend).findFirst();
+                members.get().stream().filter(member -> member.backend() == backend).findFirst();
         if (!isDerived() || primary.isEmpty()) {
             return;
         }
@@ -141,7 +144,7 @@ public final class RolePassword {
     /// Whether this host has a backend, and the primary refuses the stored password.
     public boolean isOutdated() throws IOException {
         int backend = servers.isEmpty() ? -1 : cluster.view().primary();
-        for (ReplicationPlan.Member member : plan.members()) {
+        for (ReplicationPlan.Member member : members.get()) {
             if (member.backend() == backend && isDerived()) {
                 return !accepts(member, plan.user(), plan.password());
             }
@@ -174,7 +177,7 @@ public final class RolePassword {
         if (isDerived() && !isStored(logins.password())) {
             return Optional.of("the primary does not accept the new password");
         }
-        for (ReplicationPlan.Member member : plan.members()) {
+        for (ReplicationPlan.Member member : members.get()) {
             if (view.isAttached(member.backend())
                     && !(isDerived()
                             ? accepts(member, plan.user(), plan.password())

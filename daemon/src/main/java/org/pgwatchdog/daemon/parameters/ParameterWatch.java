@@ -127,6 +127,7 @@ public final class ParameterWatch implements AutoCloseable {
         Map<Integer, NodeParameters> nodes =
                 new HashMap<>(exchange.refresh(local, PeerRequests.reachableIn(cluster)));
         nodes.put(cluster.local().value(), local);
+        nodes.keySet().removeIf(id -> cluster.node(id).isEmpty());
         var next =
                 new ParameterComparison(
                         nodes,

@@ -126,6 +126,11 @@ final class PeerConnection extends SimpleChannelInboundHandler<PeerPacket> {
         return Optional.ofNullable(tls).flatMap(TlsHandler::authenticatedPeer);
     }
 
+    /// Whether the other end has proved the key without claiming to be a node.
+    boolean isGuest() {
+        return tls != null && tls.isAuthenticatedGuest();
+    }
+
     Trust trust() {
         return trust;
     }

@@ -15,13 +15,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.pgwatchdog.core.PeerNews;
 import org.pgwatchdog.core.event.Event;
@@ -71,7 +72,11 @@ public final class PeerMesh implements AutoCloseable, Peers, RequestChannel, Pee
     private final Callbacks callbacks;
     private final PeerRpc historyRpc;
     private final PeerRpc orderRpc;
-    private final Map<NodeId, PeerLink> links = new TreeMap<>();
+
+    /// The link of a former member remains, because the core may still name it.
+    private final Map<NodeId, PeerLink> links = new ConcurrentSkipListMap<>();
+
+    private volatile UnaryOperator<String> guests = _ -> "";
     private final Set<PeerConnection> connections = new LinkedHashSet<>();
     private final InboundHandshake handshake;
     private final PeerSecurity security;
@@ -228,6 +233,11 @@ public final class PeerMesh implements AutoCloseable, Peers, RequestChannel, Pee
         replies = given;
     }
 
+    @Override
+    public void answerGuestsBy(UnaryOperator<String> given) {
+        guests = given;
+    }
+
     private CompletableFuture<byte[]> ask(
             PeerRpc rpc, NodeId peer, byte[] question, Duration limit) {
         CompletableFuture<byte[]> answer = new CompletableFuture<>();
@@ -267,6 +277,10 @@ public final class PeerMesh implements AutoCloseable, Peers, RequestChannel, Pee
         guarded.run(() -> {
             codec = newCodec;
             handshake.reconfigure(config);
+            config.remotes().forEach(node -> links.putIfAbsent(node.id(), new PeerLink(node)));
+            links.values().stream()
+                    .filter(link -> !config.nodes().contains(link.address()))
+                    .forEach(link -> link.disconnect("it is no longer a member"));
             links.values().stream()
                     .filter(link -> security.requiresTls(link.address()))
                     .forEach(this::closePlaintext);
@@ -342,7 +356,9 @@ public final class PeerMesh implements AutoCloseable, Peers, RequestChannel, Pee
             return;
         }
         NodeId peer = connection.peer().orElse(null);
-        if (peer == null) {
+        if (connection.isGuest()) {
+            GuestRequests.answer(connection, packet, guests, guarded);
+        } else if (peer == null) {
             introduce(connection, packet);
         } else if (connection.trust() == PeerConnection.Trust.NONE) {
             unverified.received(connection, link(peer).address(), packet, codec);

@@ -19,6 +19,7 @@ import org.bouncycastle.tls.PRFAlgorithm;
 import org.bouncycastle.tls.ProtocolVersion;
 import org.bouncycastle.tls.PskIdentity;
 import org.bouncycastle.tls.TlsAuthentication;
+import org.bouncycastle.tls.TlsClient;
 import org.bouncycastle.tls.TlsClientProtocol;
 import org.bouncycastle.tls.TlsCredentials;
 import org.bouncycastle.tls.TlsFatalAlert;
@@ -44,6 +45,9 @@ final class PeerTls {
     private static final Pattern IDENTITY =
             Pattern.compile("pgwatchdog 1 from ([0-9]{1,3}) to ([0-9]{1,3}) key ([0-9a-f]{16})");
 
+    /// The route of a connection for a single request, whose sender need not be a member. Earlier releases refuse it silently.
+    private static final String GUEST = "pgwatchdog 1 guest";
+
     /// Without AES instructions, which Bouncy Castle does not use, ChaCha20 is faster and runs in constant time.
     private static final int CIPHER_SUITE = CipherSuite.TLS_CHACHA20_POLY1305_SHA256;
 
@@ -59,6 +63,11 @@ final class PeerTls {
         /// The node at the other end. This is only a claim until the handshake has completed.
         Optional<NodeId> peer();
 
+        /// Whether the other end has connected as a guest. This is only a claim until the handshake has completed.
+        default boolean isGuest() {
+            return false;
+        }
+
         /// Why this node has refused the handshake, if it knows more than the TLS alert says.
         default Optional<String> refusal() {
             return Optional.empty();
@@ -71,7 +80,12 @@ final class PeerTls {
     }
 
     Session client(NodeId to) {
-        return new Client(to);
+        return new Client(Optional.of(to));
+    }
+
+    /// The client's side of a guest connection.
+    static TlsClient guest(PeerAuthentication authentication) {
+        return new PeerTls(authentication, NodeId.of(0)).new Client(Optional.empty());
     }
 
     Session server() {
@@ -85,9 +99,12 @@ final class PeerTls {
                 .toList();
     }
 
+    private static String route(NodeId from, NodeId to) {
+        return "pgwatchdog 1 from " + from + " to " + to;
+    }
+
     /// @param index which of the [#fingerprints]
-    private TlsPSKExternal key(int from, int to, int index) {
-        String route = "pgwatchdog 1 from " + from + " to " + to;
+    private TlsPSKExternal key(String route, int index) {
         return new BasicTlsPSKExternal(
                 (route + " key " + fingerprints().get(index)).getBytes(StandardCharsets.US_ASCII),
                 crypto.createSecret(authentication.derive(route).get(index)),
@@ -95,9 +112,9 @@ final class PeerTls {
     }
 
     private final class Client extends AbstractTlsClient implements Session {
-        private final NodeId to;
+        private final Optional<NodeId> to;
 
-        Client(NodeId to) {
+        Client(Optional<NodeId> to) {
             super(crypto);
             this.to = to;
         }
@@ -111,7 +128,7 @@ final class PeerTls {
 
         @Override
         public Optional<NodeId> peer() {
-            return Optional.of(to);
+            return to;
         }
 
         @Override
@@ -131,7 +148,7 @@ final class PeerTls {
 
         @Override
         public Vector getExternalPSKs() {
-            return new Vector<>(List.of(key(local.value(), to.value(), 0)));
+            return new Vector<>(List.of(key(to.map(node -> route(local, node)).orElse(GUEST), 0)));
         }
 
         /// Called only if the server has ignored the pre-shared key and presents a certificate.
@@ -145,8 +162,15 @@ final class PeerTls {
         private Optional<NodeId> from = Optional.empty();
         private Optional<String> refusal = Optional.empty();
 
+        private boolean guest;
+
         Server() {
             super(crypto);
+        }
+
+        @Override
+        public boolean isGuest() {
+            return guest;
         }
 
         @Override
@@ -184,7 +208,17 @@ final class PeerTls {
         @Override
         public @Nullable TlsPSKExternal getExternalPSK(Vector identities) throws IOException {
             byte[] offered = ((PskIdentity) identities.getFirst()).getIdentity();
-            Matcher identity = IDENTITY.matcher(new String(offered, StandardCharsets.ISO_8859_1));
+            String name = new String(offered, StandardCharsets.ISO_8859_1);
+            int guestKey =
+                    fingerprints().stream()
+                            .map(one -> GUEST + " key " + one)
+                            .toList()
+                            .indexOf(name);
+            guest = guestKey >= 0;
+            if (guest) {
+                return key(GUEST, guestKey);
+            }
+            Matcher identity = IDENTITY.matcher(name);
             if (!identity.matches() || Integer.parseInt(identity.group(1)) > NodeId.MAX) {
                 throw new TlsFatalAlert(AlertDescription.unknown_psk_identity);
             }
@@ -200,7 +234,7 @@ final class PeerTls {
                                 + local
                                 + " at this address; compare hostnameN, wd_portN and pgpool_node_id");
             }
-            return key(sender.value(), local.value(), index);
+            return key(route(sender, local), index);
         }
 
         private TlsFatalAlert refused(String reason) {

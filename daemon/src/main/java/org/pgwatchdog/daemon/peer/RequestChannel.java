@@ -4,6 +4,7 @@ import java.net.ConnectException;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
+import java.util.function.UnaryOperator;
 import org.pgwatchdog.core.model.NodeId;
 
 /// Transports the bytes of [PeerRequests] between nodes. Thread-safe.
@@ -28,6 +29,9 @@ public interface RequestChannel {
     default boolean isSecure(NodeId peer) {
         return false;
     }
+
+    /// Sets the function that answers [GuestRequests], each on its own thread. Until then, they get an empty reply.
+    default void answerGuestsBy(UnaryOperator<String> replies) {}
 
     /// Sets the function that answers requests, each on its own thread. Until then, each request gets an empty reply.
     void answerBy(BiFunction<NodeId, byte[], byte[]> replies);

@@ -52,6 +52,11 @@ final class TlsHandler extends ChannelDuplexHandler {
         return established ? session.peer() : Optional.empty();
     }
 
+    /// Whether a guest has proved the key.
+    boolean isAuthenticatedGuest() {
+        return established && session.isGuest();
+    }
+
     @Override
     public void channelActive(ChannelHandlerContext context) throws IOException {
         context.fireChannelActive();

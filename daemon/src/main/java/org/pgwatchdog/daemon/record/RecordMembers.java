@@ -5,6 +5,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import org.pgwatchdog.bridge.conf.SynchronousSetting;
@@ -106,16 +108,31 @@ public final class RecordMembers implements AutoCloseable {
     /// @param mayAsk whether a node understands requests; a built-in watchdog must not get any
     public List<RecordMember> all(Predicate<NodeId> mayAsk) {
         List<FullMember> members = new ArrayList<>(List.of(file));
-        for (NodeId peer : remotes) {
-            members.add(request -> {
-                if (!mayAsk.test(peer)) {
-                    throw new IOException("node " + peer + " is not known to be a pgwatchdog");
-                }
-                return ask(peer, request);
-            });
-        }
+        remotes.forEach(peer -> members.add(remote(peer, mayAsk)));
         witness.ifPresent(members::add);
         return List.copyOf(members);
+    }
+
+    /// The members for these settings by node number, which the witness store follows.
+    public SortedMap<Integer, RecordMember> byNode(
+            WatchdogSettings settings, Predicate<NodeId> mayAsk) {
+        SortedMap<Integer, RecordMember> members = new TreeMap<>();
+        members.put(settings.cluster().localId().value(), file);
+        settings.cluster()
+                .remotes()
+                .forEach(node -> members.put(node.id().value(), remote(node.id(), mayAsk)));
+        witness.filter(_ -> settings.cluster().membership().witnessStore())
+                .ifPresent(store -> members.put(NodeId.MAX + 1, store));
+        return members;
+    }
+
+    private FullMember remote(NodeId peer, Predicate<NodeId> mayAsk) {
+        return request -> {
+            if (!mayAsk.test(peer)) {
+                throw new IOException("node " + peer + " is not known to be a pgwatchdog");
+            }
+            return ask(peer, request);
+        };
     }
 
     private FullCopy ask(NodeId peer, FullCopy request) throws IOException {

@@ -82,10 +82,11 @@ public final class MetricsText {
         metrics.gauge(
                 "configuration_invalid",
                 "1 while this node runs with its last good configuration.",
-                bit(
-                        status.problems().stream()
-                                .anyMatch(one ->
-                                        one.code().equals(NoticeLog.CONFIGURATION_INVALID))));
+                bit(status.hasProblem(NoticeLog.CONFIGURATION_INVALID)));
+        metrics.gauge(
+                "former_member_wrote",
+                "1 if a host that force-quorum has given up had a writable primary, until the next reload.",
+                bit(status.hasProblem(NoticeLog.FORMER_MEMBER_WROTE)));
         metrics.gauge(
                 "clock_seconds",
                 "This host's system time, in seconds since the Unix epoch.",

@@ -45,6 +45,12 @@ public final class NoticeLog {
     /// The code of the notice that this node runs with its last good configuration.
     public static final String CONFIGURATION_INVALID = "CONFIGURATION_INVALID";
 
+    /// The code of the notice that a host which a forced change has given up had a writable primary.
+    public static final String FORMER_MEMBER_WROTE = "FORMER_MEMBER_WROTE";
+
+    /// The code of the notice that a file of this host does not list the stored members.
+    public static final String MEMBER_FILES_OUTDATED = "MEMBER_FILES_OUTDATED";
+
     private static final Set<String> LASTING =
             Set.of(
                     NoticeCode.PEER_REFUSED_US.name(),

@@ -90,6 +90,10 @@ public record StatusDocument(
         return node.state() == WatchdogState.STANDBY ? "standby" : "down";
     }
 
+    boolean hasProblem(String code) {
+        return problems.stream().anyMatch(one -> one.code().equals(code));
+    }
+
     /// The document as one line of JSON.
     public String toJson() {
         return new JsonOut()
@@ -115,6 +119,7 @@ public record StatusDocument(
                 .put(
                         "backends",
                         IntStream.range(0, backends.configured().size())
+                                .filter(id -> !backends.replication().isVacated(id))
                                 .mapToObj(this::backendJson)
                                 .toList())
                 .put("noPrimary", backends.replication().vacancy().map(HistoryEntry::plain))
@@ -199,6 +204,7 @@ public record StatusDocument(
                 .put("code", node.state().code())
                 .put("role", roleOf(cluster, node))
                 .put("membership", node.membership().label())
+                .putIfPresent("stage", backends.replication().stageOf(node.id().value()))
                 .put("lostReason", node.lostReason().map(lost -> lost.label()))
                 .put("lastHeardMs", node.lastHeard().map(Duration::toMillis))
                 .put("heardMs", heardOf(node).map(Duration::toMillis))

@@ -37,7 +37,12 @@ public final class VoteStore implements AutoCloseable {
 
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(1);
 
-    private final Path file;
+    private volatile Path file;
+
+    /// Keeps [#hideFromEarlierReleases] apart from a write.
+    private final Object moving = new Object();
+
+    private final Path usual;
     private final Consumer<Event> sink;
     private final BlockingQueue<VoteRecord> waiting = new LinkedBlockingQueue<>(WAITING_MAX);
     private @Nullable Thread writer;
@@ -47,7 +52,8 @@ public final class VoteStore implements AutoCloseable {
     /// @param file opened when the first record is written
     /// @param sink receives a [Event.VotePersisted] for each record, on the writer's thread
     public VoteStore(Path file, Consumer<Event> sink) {
-        this.file = file;
+        this.file = Files.exists(hidden(file)) ? hidden(file) : file;
+        this.usual = file;
         this.sink = sink;
     }
 
@@ -56,6 +62,22 @@ public final class VoteStore implements AutoCloseable {
     /// @param wdPort its `wd_port<N>`, because several nodes may share a directory
     public static Path fileIn(Path directory, int wdPort) {
         return directory.resolve("pgwatchdog-" + wdPort + ".votes");
+    }
+
+    private static Path hidden(Path usual) {
+        return usual.resolveSibling(usual.getFileName() + "-as-member");
+    }
+
+    /// Renames the file, and puts a directory in its place. An earlier release would count votes by the list in its configuration files,
+    /// but it cannot vote without storing its vote. Blocks.
+    public void hideFromEarlierReleases() throws IOException {
+        synchronized (moving) {
+            if (Files.isRegularFile(usual)) {
+                DurableFiles.rename(usual, hidden(usual));
+            }
+            file = hidden(usual);
+            DurableFiles.createDirectories(usual);
+        }
     }
 
     /// Reads the votes that an earlier process of this node stored.
@@ -125,7 +147,9 @@ public final class VoteStore implements AutoCloseable {
     private Event stored(VoteRecord record) {
         byte[] content = VoteText.of(record);
         try {
-            DiskReserve.write(file, content, "rw-------", () -> overwrite(content));
+            synchronized (moving) {
+                DiskReserve.write(file, content, "rw-------", () -> overwrite(content));
+            }
             return new Event.VotePersisted(record, true, "");
         } catch (IOException e) {
             return new Event.VotePersisted(record, false, file + ": " + e);

@@ -69,13 +69,17 @@ public final class LifecheckWiring {
         };
     }
 
+    /// Where this node sends its heartbeats.
+    public static List<HeartbeatDestination> destinationsOf(WatchdogSettings all) {
+        return all.heartbeat().destinations().stream()
+                .map(to -> new HeartbeatDestination(to.host(), to.port(), to.device()))
+                .toList();
+    }
+
     private static HeartbeatSettings heartbeatOf(WatchdogSettings all, HeartbeatDialect dialect) {
         WatchdogSettings.Heartbeat heartbeat = all.heartbeat();
         NodeAddress local = all.cluster().localAddress();
-        List<HeartbeatDestination> destinations =
-                heartbeat.destinations().stream()
-                        .map(to -> new HeartbeatDestination(to.host(), to.port(), to.device()))
-                        .toList();
+        List<HeartbeatDestination> destinations = destinationsOf(all);
         List<HeartbeatDestination> listeners =
                 heartbeat.listeners().stream()
                         .map(at ->

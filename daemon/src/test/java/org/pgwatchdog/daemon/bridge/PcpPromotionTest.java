@@ -35,7 +35,7 @@ backend_port0 = 5432
         var full = new Trouble(Trouble.Code.DISK_FULL, "its disk is full", "free some space");
         var service =
                 new PcpService(
-                        loaded.settings().bridge(),
+                        loaded.settings()::bridge,
                         null,
                         null,
                         null,

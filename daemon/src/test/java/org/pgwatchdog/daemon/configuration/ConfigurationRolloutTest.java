@@ -269,7 +269,7 @@ class ConfigurationRolloutTest {
             this.id = id;
             var peers = new PeerRequests(NodeId.of(id), () -> this);
             store = new ConfigurationStore(file(id), NodeId.of(id));
-            exchange = new StoreExchange(store, peers, size, witness);
+            exchange = new StoreExchange(store, peers, () -> size, witness);
             keeper =
                     new ConfigurationKeeper(
                             store, List.of(new ServerReconciler(this, _ -> {})), () -> false);

@@ -48,6 +48,20 @@ class VoteStoreTest {
     }
 
     @Test
+    void aMemberKeepsItsVoteWhereAnEarlierReleaseCanStoreNone() throws IOException {
+        store(VOTE);
+        try (var store = new VoteStore(file, told::add)) {
+            store.hideFromEarlierReleases();
+            store.hideFromEarlierReleases();
+        }
+        assertThat(file).isDirectory();
+        assertThat(memory()).isEqualTo(new VoterMemory.Remembered(VOTE));
+        told.clear();
+        store(PROMISE);
+        assertThat(memory()).isEqualTo(new VoterMemory.Remembered(PROMISE));
+    }
+
+    @Test
     void theNextProcessFindsTheLastVote() {
         store(VOTE, PROMISE);
         assertThat(told)

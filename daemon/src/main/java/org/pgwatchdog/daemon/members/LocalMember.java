@@ -1,0 +1,256 @@
+package org.pgwatchdog.daemon.members;
+
+import java.io.IOException;
+import java.net.Socket;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.pgwatchdog.bridge.conf.BridgeSettings;
+import org.pgwatchdog.bridge.conf.ReplicationSettings;
+import org.pgwatchdog.bridge.conf.SynchronousSetting;
+import org.pgwatchdog.bridge.conf.WatchdogSettings;
+import org.pgwatchdog.command.time.Waits;
+import org.pgwatchdog.core.effect.NoticeLevel;
+import org.pgwatchdog.core.event.Event;
+import org.pgwatchdog.core.model.ClusterSnapshot;
+import org.pgwatchdog.core.model.NodeAddress;
+import org.pgwatchdog.core.model.NodeId;
+import org.pgwatchdog.core.model.NodeSnapshot;
+import org.pgwatchdog.core.model.WatchdogConfig;
+import org.pgwatchdog.daemon.failover.ReplicationStatus;
+import org.pgwatchdog.daemon.loop.CoreAnswers;
+import org.pgwatchdog.daemon.peer.PeerRequests;
+import org.pgwatchdog.daemon.record.RecordMembers;
+import org.pgwatchdog.daemon.status.NoticeLog;
+import org.pgwatchdog.daemon.wiring.RunOptions;
+import org.pgwatchdog.replication.RecordMember;
+import org.pgwatchdog.replication.member.MemberChanges;
+import org.pgwatchdog.replication.member.MemberNode;
+import org.pgwatchdog.replication.membership.Member;
+import org.pgwatchdog.replication.membership.Members;
+import org.pgwatchdog.replication.membership.MembersText;
+import org.pgwatchdog.session.ServerAddresses;
+
+/// This node as a member of a cluster that can store its members (docs/development/adr/0015-stored-members.md). Thread-safe.
+public final class LocalMember implements MemberNode {
+    /// How long a host may take to accept a connection. A start waits this long for a host that is down.
+    private static final Duration CONNECT_MAX = Duration.ofMillis(500);
+
+    /// How long a host that has accepted the connection may take to answer.
+    private static final Duration ANSWER_MAX = Duration.ofSeconds(3);
+
+    private final Node node;
+    private final MembersFile file;
+    private final MemberFiles files;
+    private final AtomicInteger openQuestions = new AtomicInteger();
+    private volatile Members installed;
+    private volatile boolean started;
+
+    /// Applies installed members to the running daemon, which ends if it is not among them.
+    public interface Installer {
+        void apply(Members members) throws IOException;
+    }
+
+    /// What it needs of its daemon.
+    ///
+    /// @param settings returns the settings in force
+    /// @param acceptsWrites whether a primary on this host may accept writes
+    public record Node(
+            RunOptions options,
+            Supplier<WatchdogSettings> settings,
+            Supplier<CompletableFuture<ClusterSnapshot>> snapshot,
+            PeerRequests peers,
+            RecordMembers records,
+            BooleanSupplier acceptsWrites,
+            Installer installer,
+            NoticeLog notices) {}
+
+    /// @param installed the content of the [MembersFile]
+    public LocalMember(Node node, Members installed) {
+        this.node = node;
+        this.installed = installed;
+        this.file = MembersFile.of(node.settings().get());
+        this.files =
+                new MemberFiles(node.options(), node.settings(), this::installed, node.notices());
+    }
+
+    /// Why a cluster with these settings cannot store its members; empty if it can.
+    public static Optional<String> obstacle(WatchdogSettings settings) {
+        if (!settings.replication().managed()
+                || (settings.synchronous() == SynchronousSetting.OFF
+                        && !settings.storesMembers())) {
+            return Optional.of("manage_replication and replication_synchronous");
+        }
+        if (settings.auth().key().isEmpty()
+                || !settings.bridge().primaryFencing()
+                || settings.cluster().lease().isEmpty()
+                || settings.peers().protocol() != WatchdogSettings.Protocol.V4
+                || settings.lifecheck().method() != WatchdogSettings.LifecheckMethod.HEARTBEAT) {
+            return Optional.of("wd_authkey, primary_fencing, leases and heartbeats");
+        }
+        boolean paired =
+                settings.bridge().backends().stream()
+                        .filter(BridgeSettings.Backend::isUsed)
+                        .allMatch(backend ->
+                                MembersText.isValidName(ReplicationSettings.nameOf(backend))
+                                        && settings.cluster().nodes().stream()
+                                                .anyMatch(one ->
+                                                        one.id().value() == backend.id()
+                                                                && one.host()
+                                                                        .equalsIgnoreCase(
+                                                                                backend.host())));
+        return paired
+                ? Optional.empty()
+                : Optional.of("the same host in each backend_hostnameN as in hostnameN");
+    }
+
+    Node node() {
+        return node;
+    }
+
+    /// Asks the other hosts for their members, so that a host which was given up learns that before it votes. Blocks, with a limit.
+    public void consult(MemberChanges changes) {
+        changes.consult();
+        boolean _ = Waits.until(ANSWER_MAX, Duration.ofMillis(10), () -> openQuestions.get() == 0);
+    }
+
+    /// Call it when the core runs and the control socket answers.
+    public void started() {
+        started = true;
+    }
+
+    /// Updates the files of this host in the background, if that is due.
+    public void checkFiles() {
+        if (started) {
+            files.check();
+        }
+    }
+
+    Optional<ClusterSnapshot> snapshot() {
+        return started ? CoreAnswers.await(node.snapshot().get()) : Optional.empty();
+    }
+
+    @Override
+    public int id() {
+        return node.settings().get().cluster().localId().value();
+    }
+
+    @Override
+    public Members installed() {
+        return installed;
+    }
+
+    @Override
+    public void install(Members members) throws IOException {
+        file.write(members);
+        node.installer().apply(members);
+        installed = members;
+        node.notices()
+                .tell(
+                        "MEMBERS_CHANGED",
+                        NoticeLevel.INFO,
+                        "the members of the cluster are " + describe(members));
+        checkFiles();
+    }
+
+    /// Lists the hosts, with the stages of those that are joining or leaving.
+    public static String describe(Members members) {
+        return members.all().stream()
+                .map(one ->
+                        one.host()
+                                + (one.is(Member.Stage.ACTIVE)
+                                        ? ""
+                                        : " (" + ReplicationStatus.word(one.stage()) + ")"))
+                .collect(Collectors.joining(", "));
+    }
+
+    @Override
+    public Members exchange(Member host, Members own) throws IOException {
+        WatchdogSettings settings = node.settings().get();
+        // Without epochs, some node may be of an earlier release, or a built-in watchdog.
+        if (!settings.storesMembers() && !node.records().local().record().epoch().isStored()) {
+            throw new IOException("the cluster cannot store its members yet");
+        }
+        var request =
+                new MemberRequest(
+                        MemberRequest.Kind.EXCHANGE,
+                        own.isStored() ? MembersText.format(own) : "",
+                        List.of(id()),
+                        "",
+                        node.acceptsWrites().getAsBoolean());
+        if (isConnected(host.id())) {
+            return node.peers()
+                    .ask(NodeId.of(host.id()), MemberRequests.TYPE, request)
+                    .orThrow()
+                    .members();
+        }
+        NodeAddress address =
+                settings.cluster().nodes().stream()
+                        .filter(one -> one.id().value() == host.id())
+                        .findFirst()
+                        .orElse(settings.cluster().localAddress());
+        Socket socket = ServerAddresses.connect(host.host(), address.wdPort(), CONNECT_MAX);
+        openQuestions.incrementAndGet();
+        try {
+            return request.sendOn(socket, settings.auth().authentication(), ANSWER_MAX)
+                    .orThrow()
+                    .members();
+        } finally {
+            openQuestions.decrementAndGet();
+        }
+    }
+
+    List<Integer> connected() {
+        return Stream.concat(
+                        Stream.of(id()),
+                        snapshot().map(PeerRequests::reachableIn).orElse(List.of()).stream()
+                                .map(NodeId::value))
+                .toList();
+    }
+
+    @Override
+    public boolean isConnected(int other) {
+        return connected().contains(other);
+    }
+
+    @Override
+    public SortedMap<Integer, RecordMember> acceptors() {
+        Optional<ClusterSnapshot> now = snapshot();
+        return node.records()
+                .byNode(
+                        node.settings().get(),
+                        id ->
+                                now.flatMap(it -> it.node(id.value()))
+                                        .filter(one -> one.kind() == NodeSnapshot.Kind.PGWATCHDOG)
+                                        .isPresent());
+    }
+
+    @Override
+    public boolean leadsIn(long generation) {
+        return snapshot()
+                .filter(now ->
+                        now.leaseRemaining().isPresent()
+                                && now.term() > 0
+                                && Event.MembersChanged.generationOf(now.term()) == generation)
+                .isPresent();
+    }
+
+    @Override
+    public Duration expiry() {
+        WatchdogConfig.Lease lease =
+                node.settings().get().cluster().lease().orElseThrow().shortest();
+        return lease.deadtime().plus(lease.linger());
+    }
+
+    @Override
+    public boolean keepsConfirmations() {
+        return node.settings().get().writtenParameters().contains(SynchronousSetting.COUNT);
+    }
+}

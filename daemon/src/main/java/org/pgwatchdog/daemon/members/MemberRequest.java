@@ -1,0 +1,67 @@
+package org.pgwatchdog.daemon.members;
+
+import java.io.IOException;
+import java.net.Socket;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import org.pgwatchdog.daemon.failover.OrderJson;
+import org.pgwatchdog.daemon.peer.GuestRequests;
+import org.pgwatchdog.daemon.peer.RequestType.Codec;
+import org.pgwatchdog.wire.auth.PeerAuthentication;
+
+/// A request about the members, from an operator, another node or a guest. Other releases read the JSON of this record.
+///
+/// @param members for [Kind#EXCHANGE], those of the sender in the format of [MembersText]; empty if it stores none
+/// @param nodes the sender of an exchange, the member to remove, or the members to keep
+/// @param host the host to add
+/// @param hasWritten whether the sender of an exchange has a primary that accepts writes
+public record MemberRequest(
+        Kind kind, String members, List<Integer> nodes, String host, boolean hasWritten) {
+    public static final Codec<MemberRequest> CODEC = OrderJson.codec(MemberRequest.class);
+
+    /// What is requested.
+    public enum Kind {
+        LIST,
+        EXCHANGE,
+        ADD,
+        REMOVE,
+        CHECK_FORCE,
+        FORCE
+    }
+
+    public MemberRequest {
+        Objects.requireNonNull(kind);
+        Objects.requireNonNull(members);
+        Objects.requireNonNull(host);
+        nodes = List.copyOf(nodes);
+        if (nodes.isEmpty() && kind != Kind.LIST && kind != Kind.ADD) {
+            throw new IllegalArgumentException("the request names no node");
+        }
+    }
+
+    public static MemberRequest of(Kind kind, List<Integer> nodes) {
+        return new MemberRequest(kind, "", nodes, "", false);
+    }
+
+    public static MemberRequest list() {
+        return of(Kind.LIST, List.of());
+    }
+
+    public static MemberRequest add(String host) {
+        return new MemberRequest(Kind.ADD, "", List.of(), host, false);
+    }
+
+    /// Sends this request as a guest, and closes the socket.
+    public MemberReply sendOn(Socket socket, PeerAuthentication key, Duration limit)
+            throws IOException {
+        try (socket) {
+            socket.setSoTimeout((int) limit.toMillis());
+            return MemberReply.CODEC
+                    .parser()
+                    .parse(GuestRequests.ask(socket, key, OrderJson.text(this)));
+        } catch (IllegalArgumentException e) {
+            throw new IOException("its reply is malformed", e);
+        }
+    }
+}
