@@ -67,6 +67,10 @@ public final class Commands implements Runnable {
                     new HelpSection(
                             "Manage PostgreSQL", DatabaseCommand.class, MaintenanceCommand.class),
                     new HelpSection(
+                            "Manage the hosts of the cluster",
+                            NodeCommand.class,
+                            ForceQuorumCommand.class),
+                    new HelpSection(
                             "Manage the leader and the virtual IP",
                             SwitchoverCommand.class,
                             PauseCommand.class,

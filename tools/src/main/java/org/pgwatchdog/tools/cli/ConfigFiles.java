@@ -120,6 +120,15 @@ final class ConfigFiles {
                     .become();
             return;
         }
+        leaveRootIfUntrusted();
+    }
+
+    /// Gives up the privileges of root only if another user can influence the configuration.
+    void leaveRootIfUntrusted() throws IOException {
+        if (!ServiceUser.isRoot()) {
+            return;
+        }
+        Optional<ServiceUser> service = ServiceUser.ofThisHost();
         for (ServiceUser user :
                 List.of(service.orElse(ServiceUser.PACKAGED), ServiceUser.PACKAGED)) {
             Optional<Account> account = user.account().filter(one -> !one.isRoot());

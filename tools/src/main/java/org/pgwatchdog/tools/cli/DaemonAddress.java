@@ -10,7 +10,11 @@ import org.pgwatchdog.daemon.control.ControlAnswer;
 import org.pgwatchdog.daemon.control.ControlClient;
 import org.pgwatchdog.daemon.control.ControlRequest;
 import org.pgwatchdog.daemon.control.ControlSocketPath;
+import org.pgwatchdog.daemon.failover.OrderJson;
 import org.pgwatchdog.daemon.hosts.ClusterHosts;
+import org.pgwatchdog.daemon.members.MemberReply;
+import org.pgwatchdog.daemon.members.MemberRequest;
+import org.pgwatchdog.daemon.members.MembersFile;
 import org.pgwatchdog.tools.client.LocalDaemon;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -52,6 +56,35 @@ final class DaemonAddress {
     /// See [ClusterHosts#find].
     ClusterHosts hosts() throws IOException, BadConfiguration {
         return ClusterHosts.find(socket(), config.files());
+    }
+
+    /// The configuration files, for a command that changes them.
+    ConfigFiles files() {
+        return config;
+    }
+
+    /// Sends a request about the members.
+    ///
+    /// @throws IOException also with the reason for a refusal
+    MemberReply members(MemberRequest request) throws IOException, BadConfiguration {
+        ControlAnswer answer = ask(new ControlRequest.Membership(request));
+        if (!answer.done()) {
+            throw new IOException(answer.text());
+        }
+        return OrderJson.read(answer.data(), MemberReply.class).orThrow();
+    }
+
+    /// Why the daemon does not run, if its host has been removed from the cluster.
+    Optional<String> removal() {
+        try {
+            if (socket != null || !hasFiles()) {
+                return Optional.empty();
+            }
+            WatchdogSettings settings = config.settings();
+            return MembersFile.removal(MembersFile.of(settings).read(), settings);
+        } catch (BadConfiguration _) {
+            return Optional.empty();
+        }
     }
 
     /// Whether the configuration is at hand.

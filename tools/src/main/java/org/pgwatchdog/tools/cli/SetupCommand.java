@@ -46,7 +46,7 @@ import picocli.CommandLine.Spec;
             "  pgwatchdog setup --edit-pgpool --nodes pool1,pool2,pool3 --vip 192.0.2.10",
             "  pgwatchdog setup --edit-pgpool --edit-postgresql --nodes pg1,pg2,pg3 \\",
             "      --primary pg1 --vip 192.0.2.10 --authkey",
-            "  pgwatchdog setup --join --nodes pg1,pg2,pg3 --vip 192.0.2.10 --authkey",
+            "  pgwatchdog setup --join --via pg1 --authkey",
             "  pgwatchdog setup --vip 192.168.255.10 --vip-method aws_route_table --edit-aws"
         })
 final class SetupCommand implements Callable<Integer> {
@@ -97,6 +97,13 @@ final class SetupCommand implements Callable<Integer> {
     private boolean joins;
 
     @Option(
+            names = "--via",
+            paramLabel = "HOST[:PORT]",
+            description =
+                    "With --join: any running member, which adds this host to the cluster. The other hosts need no command. PORT is its wd_port; default: 9000.")
+    private @Nullable String via;
+
+    @Option(
             names = "--keep-configuration",
             description =
                     "With --join: keep this host's PostgreSQL parameters and access rules instead of copying the primary's.")
@@ -122,8 +129,7 @@ final class SetupCommand implements Callable<Integer> {
             split = ",",
             description =
                     "All nodes of the cluster, for a Pgpool-II that has no watchdog configuration."
-                            + " Use the same list on each host. In a cluster that was created with --primary, a"
-                            + " changed list adds or replaces one host (docs/operate/hosts.md).")
+                            + " Use the same list on each host. To change the hosts of a cluster, see docs/operate/hosts.md.")
     private List<String> nodes = new ArrayList<>();
 
     @Option(
@@ -270,6 +276,11 @@ final class SetupCommand implements Callable<Integer> {
                     Objects.requireNonNull(spec).commandLine(),
                     "--asynchronous and --load-balance are for a new cluster, and need --primary or --join");
         }
+        if (via != null && (!joins || !nodes.isEmpty())) {
+            throw new CommandLine.ParameterException(
+                    Objects.requireNonNull(spec).commandLine(),
+                    "--via needs --join, and takes the place of --nodes");
+        }
         MethodRequest methodRequest = method.request();
         Optional<String> given = key();
         return new SetupRequest(
@@ -290,6 +301,7 @@ final class SetupCommand implements Callable<Integer> {
                         balancesLoad,
                         joins && !keepsConfiguration),
                 joins,
+                Optional.ofNullable(via).map(String::strip),
                 Optional.ofNullable(witnessStore),
                 Optional.ofNullable(primaryIp).map(String::strip),
                 new AccessRequest(updatesAccess, skipsUnsupportedRules),

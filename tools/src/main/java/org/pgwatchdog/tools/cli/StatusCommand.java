@@ -9,6 +9,7 @@ import java.util.List;
 import org.pgwatchdog.command.time.TimeLimit;
 import org.pgwatchdog.command.time.Waits;
 import org.pgwatchdog.daemon.control.ControlAnswer;
+import org.pgwatchdog.daemon.control.ControlClient;
 import org.pgwatchdog.daemon.control.ControlRequest;
 import org.pgwatchdog.daemon.status.HistoryEntry;
 import org.pgwatchdog.replication.rules.Forecast;
@@ -71,7 +72,12 @@ final class StatusCommand extends DaemonCommand {
         var time = new TimeLimit(json || watch ? Duration.ZERO : LIMIT);
         ControlAnswer answer;
         do {
-            answer = daemon.ask(new ControlRequest.Status(), LIMIT);
+            try {
+                answer = daemon.ask(new ControlRequest.Status(), LIMIT);
+            } catch (ControlClient.UnreachableException e) {
+                daemon.removal().ifPresent(this::printProgress);
+                throw e;
+            }
         } while (time.remaining().isPositive() && isPending(answer) && Waits.sleep(RETRY));
         return answer;
     }

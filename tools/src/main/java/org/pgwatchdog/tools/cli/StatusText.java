@@ -12,6 +12,7 @@ import java.util.Locale;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.pgwatchdog.core.effect.NoticeLevel;
 import org.pgwatchdog.daemon.hosts.ClusterHosts;
@@ -32,6 +33,9 @@ final class StatusText {
     private static final Pattern BREAK =
             Pattern.compile(
                     "(?<!pgwatchdog database(?: copy| follow)?) (?!database (?:copy|follow) )");
+
+    /// After this time without a majority, the status names the command that continues without it.
+    private static final long LASTING_LOSS_MILLIS = 30_000;
 
     private static final int WIDTH = 80;
     private static final int LABEL = 10;
@@ -157,8 +161,43 @@ final class StatusText {
                         Tone.DOUBTFUL);
             }
         }
+        status.nodes().stream()
+                .filter(node -> node.stage() != null && !node.stage().equals("active"))
+                .forEach(node ->
+                        more(
+                                "node " + node.id() + " is in the stage " + node.stage(),
+                                Tone.DOUBTFUL));
+        if (!quorum.exists()) {
+            lostMajority(quorum);
+        }
         if (quorum.witnessStore() != null) {
             witnessStore(quorum.witnessStore());
+        }
+    }
+
+    private void lostMajority(Status.Quorum quorum) {
+        List<Node> remaining =
+                status.nodes().stream()
+                        .filter(node -> status.isLocal(node) || node.reachable())
+                        .toList();
+        boolean lasts =
+                status.nodes().stream()
+                        .filter(node -> !remaining.contains(node))
+                        .allMatch(node ->
+                                Objects.requireNonNullElse(
+                                                node.heardMs(), status.local().uptimeMs())
+                                        >= LASTING_LOSS_MILLIS);
+        long voters = remaining.stream().filter(node -> !"joining".equals(node.stage())).count();
+        if (lasts
+                && voters < quorum.required()
+                && remaining.stream().allMatch(node -> node.stage() != null)) {
+            more(
+                    "if the other hosts cannot return, make sure that they are down, and run:",
+                    Tone.DOUBTFUL);
+            more(
+                    "pgwatchdog force-quorum --keep "
+                            + remaining.stream().map(Node::host).collect(Collectors.joining(",")),
+                    Tone.PLAIN);
         }
     }
 

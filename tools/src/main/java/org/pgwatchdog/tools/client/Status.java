@@ -239,6 +239,7 @@ public record Status(
             String state,
             String role,
             @Nullable String membership,
+            @Nullable String stage,
             @Nullable String lostReason,
             @Nullable Long lastHeardMs,
             @Nullable Long heardMs,

@@ -2,10 +2,13 @@ package org.pgwatchdog.tools.setup;
 
 import static org.pgwatchdog.daemon.failover.DerivedLogins.PRIVILEGED_ROLE;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import org.pgwatchdog.command.time.Task;
+import org.pgwatchdog.command.time.TimeLimit;
+import org.pgwatchdog.command.time.Waits;
 import org.pgwatchdog.daemon.failover.DerivedLogins;
 import org.pgwatchdog.replication.RoleLookup;
 import org.pgwatchdog.session.FailureKind;
@@ -18,6 +21,7 @@ record ClusterSurvey(List<Server> servers) {
     private static final int ATTEMPTS = 3;
 
     private static final String INVALID_PASSWORD = "28P01";
+    private static final Duration ADMISSION_MAX = Duration.ofSeconds(20);
 
     enum Response {
         PRIMARY,
@@ -35,6 +39,20 @@ record ClusterSurvey(List<Server> servers) {
     static ClusterSurvey of(List<String> hosts, int port, DerivedLogins logins) {
         return new ClusterSurvey(
                 Task.each("survey", hosts, hosts.size(), host -> logIn(host, port, logins)));
+    }
+
+    /// The same for a host that has just become a member, for which the others are about to change pg_hba.conf.
+    static ClusterSurvey onceAdmitted(List<String> hosts, int port, DerivedLogins logins) {
+        var time = new TimeLimit(ADMISSION_MAX);
+        ClusterSurvey survey;
+        do {
+            survey = of(hosts, port, logins);
+        } while (survey.with(Response.PRIMARY).isEmpty()
+                && !time.spent()
+                && Waits.sleep(Duration.ofMillis(500)));
+        // A standby that refuses this host may itself be waiting for its base backup.
+        List<Server> primaries = survey.with(Response.PRIMARY);
+        return primaries.isEmpty() ? survey : new ClusterSurvey(primaries);
     }
 
     private static Server logIn(String host, int port, DerivedLogins logins) {
@@ -94,8 +112,7 @@ record ClusterSurvey(List<Server> servers) {
             throw new SetupRefusal(
                     "PostgreSQL has refused the login of this host on "
                             + described(refusing)
-                            + ". Check the key. If this host has a new name or address, first run setup on each"
-                            + " existing host (docs/operate/hosts.md)");
+                            + ". Check the key. If this host has a new name or address, add it with --via, and follow the advice of pgwatchdog status on the existing hosts (docs/operate/hosts.md)");
         }
         if (primaries.size() != 1) {
             throw new SetupRefusal(

@@ -17,6 +17,7 @@ import org.pgwatchdog.bridge.conf.ConversionResult;
 import org.pgwatchdog.bridge.conf.NodeKey;
 import org.pgwatchdog.bridge.conf.OldRelease;
 import org.pgwatchdog.bridge.conf.PgpoolConf;
+import org.pgwatchdog.daemon.members.MemberLines;
 import org.pgwatchdog.daemon.wiring.PoolProgram;
 
 /// The current configuration of this host: pgpool.conf, and over it pgwatchdog's own file.
@@ -251,15 +252,26 @@ record Configuration(
         return Objects.requireNonNull(ownFile.getParent());
     }
 
+    /// Whether the files of this host list stored members. [#nodes] then has an empty name for each number of a former member.
+    boolean storesMembers() {
+        return writtenValue(MemberLines.STORED).filter(text -> !PgpoolConf.isOff(text)).isPresent();
+    }
+
+    static List<String> withoutGaps(List<String> nodes) {
+        return nodes.stream().filter(host -> !host.isEmpty()).toList();
+    }
+
     /// The hosts of all nodes, in order from `hostname0` on. With the parameter names of 3.3 and 3.4, this node is the
     /// first.
     List<String> nodes() {
         List<String> hosts = new ArrayList<>();
         if (!isLegacy()) {
             for (int id = 0; id < ConfLimits.NODES_MAX; id++) {
-                text(NodeKey.HOST.today() + id).ifPresent(hosts::add);
+                hosts.add(text(NodeKey.HOST.today() + id).orElse(""));
             }
-            return hosts;
+            return storesMembers()
+                    ? hosts.reversed().stream().dropWhile(String::isEmpty).toList().reversed()
+                    : withoutGaps(hosts);
         }
         for (int id = 1; text(NodeKey.HOST.old(id)).isPresent(); id++) {
             hosts.add(text(NodeKey.HOST.old(id)).orElseThrow());

@@ -25,7 +25,7 @@ import org.pgwatchdog.tools.client.Status;
 /// @param after the list of `--nodes`
 /// @param status empty if the daemon is stopped
 record NodeListChange(List<String> before, List<String> after, Optional<Status> status) {
-    private static final String PAGE = " (docs/operate/hosts.md)";
+    private static final String PAGE = " (docs/operate/hosts-by-hand.md)";
 
     /// Whether `--nodes` was given for a cluster with `manage_replication` whose backends are the hosts of its nodes.
     static boolean appliesTo(Configuration conf, SetupRequest request) {
@@ -35,6 +35,7 @@ record NodeListChange(List<String> before, List<String> after, Optional<Status> 
                         .flatMap(Optional::stream)
                         .toList();
         return !request.nodes().isEmpty()
+                && !conf.storesMembers()
                 && conf.managesReplication()
                 && conf.nodes().size() > 1
                 && backends.equals(conf.nodes());

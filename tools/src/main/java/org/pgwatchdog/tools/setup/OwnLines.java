@@ -2,6 +2,7 @@ package org.pgwatchdog.tools.setup;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import org.pgwatchdog.bridge.conf.BridgeSettings.Commands;
 import org.pgwatchdog.bridge.conf.FormerDefaults;
 import org.pgwatchdog.bridge.conf.OldRelease;
@@ -18,6 +19,16 @@ record OwnLines(Configuration conf, OwnFile own) {
 
     /// The hosts of the cluster: those of `--nodes`, which are added to the file, or else the configured ones.
     List<String> nodes(List<String> asked) throws SetupRefusal {
+        if (conf.storesMembers()) {
+            List<String> members = Configuration.withoutGaps(conf.nodes());
+            if (!asked.isEmpty() && !Set.copyOf(asked).equals(Set.copyOf(members))) {
+                throw new SetupRefusal(
+                        "the cluster stores its members, which are "
+                                + String.join(",", members)
+                                + ". Leave --nodes out. To change them, use setup --join --via on a new host, or pgwatchdog node remove (docs/operate/hosts.md)");
+            }
+            return conf.nodes();
+        }
         List<String> configured = conf.nodes().size() > 1 ? conf.nodes() : List.of();
         if (asked.isEmpty() || asked.equals(configured)) {
             if (configured.isEmpty()) {

@@ -12,10 +12,12 @@ import java.util.stream.Collectors;
 import org.pgwatchdog.bridge.conf.BridgeSettings;
 import org.pgwatchdog.bridge.conf.BridgeSettings.Commands;
 import org.pgwatchdog.bridge.conf.ConfEdit;
+import org.pgwatchdog.bridge.conf.ConfEntry;
 import org.pgwatchdog.bridge.conf.OldRelease;
 import org.pgwatchdog.bridge.conf.PgpoolConf;
 import org.pgwatchdog.bridge.conf.WatchdogSettings;
 import org.pgwatchdog.daemon.control.HookEvent;
+import org.pgwatchdog.daemon.members.MemberLines;
 import org.pgwatchdog.daemon.wiring.ServedAddresses;
 
 /// The necessary changes in pgpool's own files: its watchdog is switched off, and it asks the cluster before a failover
@@ -39,6 +41,18 @@ final class PoolChanges {
         this.conf = conf;
         this.edit = new ConfEdit(conf.poolFile(), Files.readAllBytes(conf.poolFile()));
         more.forEach(edit::set);
+        if (settings.storesMembers()) {
+            conf.original().entries().stream()
+                    .map(ConfEntry::key)
+                    .distinct()
+                    .filter(key ->
+                            MemberLines.isOfOtherHost(
+                                    key,
+                                    id ->
+                                            settings.cluster().nodes().stream()
+                                                    .anyMatch(node -> node.id().value() == id)))
+                    .forEach(edit::unset);
+        }
         if (!value("use_watchdog").map(PgpoolConf::isOff).orElse(true)) {
             edit.set("use_watchdog", "off");
         }

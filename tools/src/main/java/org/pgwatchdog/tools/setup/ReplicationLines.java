@@ -53,7 +53,10 @@ final class ReplicationLines {
     /// Whether this run of `setup` creates the cluster.
     boolean isNew() {
         return request.replication().primary().isPresent()
-                && conf.text("backend_hostname1").isEmpty();
+                && (conf.storesMembers()
+                                ? conf.text("backend_hostname" + (conf.nodes().size() - 1))
+                                : conf.text("backend_hostname1"))
+                        .isEmpty();
     }
 
     void addTo(OwnFile own, List<String> nodes, List<String> notes)
@@ -78,7 +81,8 @@ final class ReplicationLines {
             refuseOptionsOfANewCluster();
             dataDirectories(own);
         }
-        new SynchronousLines(conf, request, nodes.size(), notes).addTo(own, isNew());
+        new SynchronousLines(conf, request, Configuration.withoutGaps(nodes).size(), notes)
+                .addTo(own, isNew());
         roles.addTo(own, forPool, isNew());
     }
 
@@ -118,6 +122,9 @@ final class ReplicationLines {
                             + conf.poolFile());
         }
         for (int id = 0; id < nodes.size(); id++) {
+            if (nodes.get(id).isEmpty()) {
+                continue;
+            }
             forPool.put("backend_hostname" + id, nodes.get(id));
             forPool.put("backend_port" + id, Integer.toString(found.getFirst().port()));
             forPool.put("backend_weight" + id, "1");

@@ -21,6 +21,8 @@ import org.pgwatchdog.session.FailureKind;
 import org.pgwatchdog.session.PoolPassword;
 import org.pgwatchdog.session.SessionException;
 import org.pgwatchdog.wire.auth.AuthMethod;
+import org.pgwatchdog.wire.auth.PeerAuthentication;
+import org.pgwatchdog.wire.auth.WatchdogKey;
 
 /// The lines of the configuration that say which PostgreSQL roles are used with `manage_replication`, and where the password of
 /// the privileged role is.
@@ -51,15 +53,23 @@ final class RoleLines {
 
     /// Empty if there is no usable key, which [ConfigValidation] reports.
     Optional<DerivedLogins> logins() {
-        AuthMethod method =
-                conf.text("wd_auth_method").filter("md5"::equalsIgnoreCase).isPresent()
-                        ? AuthMethod.MD5
-                        : AuthMethod.HMAC_SHA256;
+
         try {
-            return key.value().map(text -> new DerivedLogins(text, method));
+            return key.value().map(text -> new DerivedLogins(text, method()));
         } catch (IllegalArgumentException _) {
             return Optional.empty();
         }
+    }
+
+    private AuthMethod method() {
+        return conf.text("wd_auth_method").filter("md5"::equalsIgnoreCase).isPresent()
+                ? AuthMethod.MD5
+                : AuthMethod.HMAC_SHA256;
+    }
+
+    /// The key for requests to the other nodes. There must be [#logins].
+    PeerAuthentication authentication() {
+        return new PeerAuthentication(WatchdogKey.of(key.value().orElseThrow()), method());
     }
 
     /// The password in pgwatchdog's own file, after [#addTo]; empty if that file is not used.

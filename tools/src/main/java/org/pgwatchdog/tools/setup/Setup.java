@@ -20,11 +20,13 @@ import org.pgwatchdog.bridge.conf.WatchdogSettings;
 import org.pgwatchdog.command.Account;
 import org.pgwatchdog.command.files.DurableFiles;
 import org.pgwatchdog.daemon.failover.DerivedLogins;
+import org.pgwatchdog.daemon.members.MembersFile;
 import org.pgwatchdog.daemon.service.BootUnits;
 import org.pgwatchdog.daemon.service.ServiceUser;
 import org.pgwatchdog.daemon.wiring.OwnAddress;
 import org.pgwatchdog.daemon.wiring.PoolProgram;
 import org.pgwatchdog.daemon.wiring.ServedAddresses;
+import org.pgwatchdog.replication.membership.Member;
 import org.pgwatchdog.session.SessionException;
 import org.pgwatchdog.tools.client.LocalDaemon;
 import org.pgwatchdog.tools.setup.FileChange.Access;
@@ -50,15 +52,16 @@ public final class Setup {
     private Optional<ShutdownUnit> shutdownUnit = Optional.empty();
     private List<Path> obsolete = List.of();
     private Optional<NodeListChange> listChange = Optional.empty();
+    private Optional<Admission> admission = Optional.empty();
     private String newRole = "";
     private boolean changesUnits;
     private boolean poolIsReady;
     private boolean poolListensEverywhere;
 
     /// A plan whose ports and addresses have yet to be checked.
-    private record Draft(SetupPlan plan, ConflictCheck check) {
+    private record Draft(SetupPlan plan, Optional<ConflictCheck> check) {
         SetupPlan checked() throws SetupRefusal, IOException {
-            return check.applyTo(plan);
+            return check.isPresent() ? check.get().applyTo(plan) : plan;
         }
     }
 
@@ -99,16 +102,16 @@ public final class Setup {
         Host host = new HostScan(request).look();
         Optional<PoolSamples> samples = PoolSamples.ifUnconfigured(request, host);
         return samples.isPresent()
-                ? samples.get().plan(isDryRun, file -> plan(request, host, file))
-                : plan(request, host, PoolFile.find(request, host));
+                ? samples.get().plan(isDryRun, file -> plan(request, host, file, isDryRun))
+                : plan(request, host, PoolFile.find(request, host), isDryRun);
     }
 
-    private static SetupPlan plan(SetupRequest request, Host host, Path poolFile)
+    private static SetupPlan plan(SetupRequest request, Host host, Path poolFile, boolean isDryRun)
             throws SetupRefusal, IOException {
         if (!host.startsServices()) {
             // In a container the daemon runs as this command does.
             return new Setup(request, host, poolFile, Optional.empty(), InheritedParameters.NONE)
-                    .plan()
+                    .draft(isDryRun)
                     .checked();
         }
         ServiceUser service = serviceUser(PoolFile.runningWith(poolFile, request, host));
@@ -123,7 +126,7 @@ public final class Setup {
                         reader,
                         () ->
                                 new Setup(request, host, poolFile, reader, InheritedParameters.NONE)
-                                        .plan())
+                                        .draft(isDryRun))
                 .checked()
                 .delegatedTo(delegates);
     }
@@ -134,15 +137,17 @@ public final class Setup {
                 .orElse(ServiceUser.PACKAGED);
     }
 
+    private Draft draft(boolean isDryRun) throws SetupRefusal, IOException {
+        return request.joins() ? join(isDryRun) : plan();
+    }
+
     private Draft plan() throws SetupRefusal, IOException {
         new ServerControl(request, host, conf).check().forEach(report::warn);
         OwnFile own = new OwnFile(conf);
         OwnLines lines = new OwnLines(conf, own);
-        List<String> nodes = lines.nodes(request.nodes());
-        OwnNode node = OwnNode.find(request.nodeId(), conf, nodes, host);
-        if (request.joins()) {
-            return join(nodes, node);
-        }
+        List<String> nodes =
+                admission.isPresent() ? admission.get().addTo(own) : lines.nodes(request.nodes());
+        OwnNode node = ownNode(nodes);
         introduce(nodes, node);
         conf.inherited().addTo(own, conf);
         new VipLines(conf, host, notes).addTo(own, request, nodes.get(node.id()));
@@ -158,10 +163,12 @@ public final class Setup {
             newRole = roleOf(nodes.get(node.id()));
         }
         Map<String, String> forPool = new LinkedHashMap<>(replication.forPool());
+        admission.ifPresent(given -> given.addBackends(forPool));
         if (NodeListChange.appliesTo(conf, request)) {
             forPool.putAll(NodeListChange.backendLines(conf, request));
         }
-        PoolAccess rules = new PoolAccess(conf, request, roles, forPool, nodes);
+        PoolAccess rules =
+                new PoolAccess(conf, request, roles, forPool, Configuration.withoutGaps(nodes));
         rules.choose(replication.isNew(), isPrimary(nodes.get(node.id())));
         roles.passwordFile(secret()).ifPresent(files::add);
         PrimaryFencing fencing = new PrimaryFencing(conf, host, request, notes);
@@ -202,7 +209,10 @@ public final class Setup {
                 result,
                 rules,
                 "the configuration of node %d of %d is usable [node %1$d = %s]"
-                        .formatted(node.id(), nodes.size(), nodes.get(node.id())));
+                        .formatted(
+                                node.id(),
+                                Configuration.withoutGaps(nodes).size(),
+                                nodes.get(node.id())));
     }
 
     private void requireTls(OwnFile own) {
@@ -221,15 +231,68 @@ public final class Setup {
         return new ConfigValidation(conf, planned, request).check(node.id(), forPool).settings();
     }
 
-    /// Finds the primary, and then plans as if `--primary` had named its host.
-    private Draft join(List<String> nodes, OwnNode node) throws SetupRefusal, IOException {
+    private OwnNode ownNode(List<String> nodes) throws SetupRefusal {
+        return admission.isPresent()
+                ? new OwnNode(
+                        admission.get().own().id(), "the cluster has given it this number", false)
+                : OwnNode.find(request.nodeId(), conf, nodes, host);
+    }
+
+    private Draft join(boolean isDryRun) throws SetupRefusal, IOException {
+        var _ = new ServerControl(request, host, conf).check();
         if (request.generatesKey() || roles.logins().isEmpty() || !request.isForThisHost()) {
             throw new SetupRefusal(
-                    "--join logs in to the running cluster, so it needs the cluster's key (--authkey) and cannot be"
-                            + " used with --root");
+                    "--join logs in to the running cluster, so it needs the cluster's key (--authkey) and cannot be used with --root");
         }
-        ClusterSurvey survey = survey(nodes, node);
+        Optional<Sponsor> sponsor = Sponsor.find(request, conf, roles.authentication());
+        return sponsor.isPresent() ? joinThrough(sponsor.get(), isDryRun) : asStandby();
+    }
+
+    private Draft joinThrough(Sponsor sponsor, boolean isDryRun) throws SetupRefusal, IOException {
+        Optional<Rejoin> configured = Rejoin.of(conf);
+        String name =
+                configured.isPresent() ? configured.get().name() : sponsor.nameOf(host, request);
+        if (configured.isEmpty()) {
+            sponsor.requirePorts(
+                    conf.text("port").orElse("9999"),
+                    PostgresScan.onlyRunning(request.root()).port());
+        } else if (MembersFile.includes(sponsor.cluster().members(), configured.get().settings())) {
+            return sponsor.memberNamed(name).orElseThrow().is(Member.Stage.JOINING)
+                    ? asStandby()
+                    : plan();
+        } else {
+            configured.get().require(key);
+        }
+        if (isDryRun) {
+            return new Draft(sponsor.preview(name), Optional.empty());
+        }
+        admission = Optional.of(sponsor.admit(name));
+        try {
+            return configured.isPresent()
+                    ? new Draft(
+                            configured.get().plan(admission.get(), secret(), poolUnit()),
+                            Optional.empty())
+                    : asStandby();
+        } catch (SetupRefusal e) {
+            throw new SetupRefusal(
+                    Stream.concat(
+                                    e.lines().stream(),
+                                    Stream.of(
+                                            "the cluster lists this host as joining. Repeat this command, or run on a member: pgwatchdog node remove "
+                                                    + name))
+                            .toList());
+        }
+    }
+
+    /// Finds the primary, and then plans as if `--primary` had named its host.
+    private Draft asStandby() throws SetupRefusal, IOException {
+        List<String> nodes =
+                admission.isPresent()
+                        ? admission.get().nodes()
+                        : new OwnLines(conf, new OwnFile(conf)).nodes(request.nodes());
+        ClusterSurvey survey = survey(nodes, ownNode(nodes));
         Setup standby = standbyOf(survey.primary());
+        standby.admission = admission;
         standby.report.add("the cluster's primary is on " + survey.primary());
         standby.notes.addAll(survey.notes());
         if (standby.conf.inherited().values().isEmpty()) {
@@ -265,7 +328,7 @@ public final class Setup {
                     host,
                     conf.poolFile(),
                     reader,
-                    inherited);
+                    admission.map(given -> given.correct(inherited)).orElse(inherited));
         } catch (SessionException failed) {
             throw new SetupRefusal(
                     "PostgreSQL on "
@@ -281,8 +344,12 @@ public final class Setup {
         int port = PostgresScan.onlyRunning(request.root()).port();
         List<String> others = new ArrayList<>(nodes);
         others.remove(node.id());
+        others.removeIf(String::isEmpty);
         return roles.logins()
-                .map(logins -> ClusterSurvey.of(others, port, logins))
+                .map(logins ->
+                        admission.isPresent()
+                                ? ClusterSurvey.onceAdmitted(others, port, logins)
+                                : ClusterSurvey.of(others, port, logins))
                 .orElse(new ClusterSurvey(List.of()));
     }
 
@@ -302,7 +369,7 @@ public final class Setup {
                 "this node: "
                         + node.id()
                         + " of "
-                        + nodes.size()
+                        + Configuration.withoutGaps(nodes).size()
                         + ", "
                         + nodes.get(node.id())
                         + " ("
@@ -338,6 +405,7 @@ public final class Setup {
         report.addAll(aws.report());
         postgres.files().forEach(change -> files.add(namedByConfiguration(change)));
         files.addAll(postgres.ownFiles());
+        admission.ifPresent(given -> files.addFirst(given.file(result.settings(), secret())));
         if (!result.settings().replication().managed()
                 && needsPromotion(result.settings().bridge())) {
             notes.add(
@@ -377,7 +445,9 @@ public final class Setup {
                         .filter(_ -> isInService(postgres, result.settings()))
                         .map(plan::withNext)
                         .orElse(plan),
-                new ConflictCheck(request, host, conf, result.settings(), poolListensEverywhere));
+                Optional.of(
+                        new ConflictCheck(
+                                request, host, conf, result.settings(), poolListensEverywhere)));
     }
 
     private SetupSummary summary(WatchdogSettings settings, PostgresChanges postgres) {

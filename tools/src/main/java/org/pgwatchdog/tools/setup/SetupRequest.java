@@ -16,6 +16,7 @@ import java.util.Optional;
 /// @param editsPool whether to change pgpool's own files too
 /// @param replication what concerns `manage_replication`
 /// @param joins whether this host joins a running cluster, whose primary has yet to be found
+/// @param via the member that adds this host; empty if `nodes` lists the cluster
 /// @param witnessStore the witness store of two nodes; empty if the configuration names it, or there is none
 /// @param primaryIp the primary address; empty if the configuration names it, or there is none
 /// @param access what concerns pool_hba.conf
@@ -31,6 +32,7 @@ public record SetupRequest(
         boolean editsPool,
         ReplicationRequest replication,
         boolean joins,
+        Optional<String> via,
         Optional<String> witnessStore,
         Optional<String> primaryIp,
         AccessRequest access,
@@ -56,6 +58,7 @@ public record SetupRequest(
                         replication.balancesLoad(),
                         replication.copiesConfiguration()),
                 false,
+                via,
                 witnessStore,
                 primaryAddress,
                 access,

@@ -4,7 +4,9 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
+import org.pgwatchdog.bridge.conf.SynchronousSetting;
 import org.pgwatchdog.bridge.conf.WatchdogSettings;
+import org.pgwatchdog.replication.membership.Members;
 
 /// The facts with which the output of `setup` ends.
 ///
@@ -14,13 +16,13 @@ import org.pgwatchdog.bridge.conf.WatchdogSettings;
 public record SetupSummary(List<String> cluster, List<String> otherChanges, String key) {
     /// @param role the role of this host in a cluster that it creates or joins; may be empty
     static List<String> describe(WatchdogSettings settings, String role) {
-        int id = settings.cluster().localId().value();
+
         var nodes = settings.cluster().nodes();
         List<String> lines = new ArrayList<>();
         lines.add(
                 "host: %s, one of %d nodes%s"
                         .formatted(
-                                nodes.get(id).host(),
+                                settings.cluster().localAddress().host(),
                                 nodes.size(),
                                 role.isEmpty() ? "" : ", " + role));
         settings.vip().delegateIp().ifPresent(address -> lines.add("virtual IP: " + address));
@@ -35,7 +37,14 @@ public record SetupSummary(List<String> cluster, List<String> otherChanges, Stri
         }
         String waits =
                 "synchronous; each commit waits for "
-                        + count(settings.synchronousCount(), "standby");
+                        + count(
+                                settings.storesMembers()
+                                                && !settings.writtenParameters()
+                                                        .contains(SynchronousSetting.COUNT)
+                                        ? Members.usualConfirmations(
+                                                settings.cluster().nodes().size())
+                                        : settings.synchronousCount(),
+                                "standby");
         return switch (settings.synchronous()) {
             case OFF -> "asynchronous, unless you have set synchronous_standby_names yourself";
             case ON -> waits + ", if available";

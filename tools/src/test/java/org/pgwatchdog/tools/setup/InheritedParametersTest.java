@@ -124,6 +124,7 @@ class InheritedParametersTest {
                 true,
                 Optional.empty(),
                 Optional.empty(),
+                Optional.empty(),
                 new AccessRequest(false, false),
                 method);
     }

@@ -54,8 +54,7 @@ record NetworkChecks(WatchdogSettings settings, SuspendedServers suspended) {
                                     + " refuses connections: its watchdog is not running, or a firewall rejects them",
                             "start the watchdog on that node, or allow TCP port "
                                     + node.wdPort()
-                                    + "; if that node has been retired, remove it from the"
-                                    + " configuration of all other nodes, because until then it counts for the"
+                                    + "; if that node has been retired, remove it, because until then it counts for the"
                                     + " quorum (docs/operate/hosts.md)");
             case TcpProbe.Silent(var limit) ->
                     fail(

@@ -69,6 +69,9 @@ final class PeersCheck {
             return "pgwatchdog reload";
         }
         return switch (code) {
+            case NoticeLog.FORMER_MEMBER_WROTE -> "pgwatchdog reload clears this report";
+            case NoticeLog.MEMBER_FILES_OUTDATED ->
+                    "make that change; the node checks again every minute";
             case NoticeLog.PROTOCOL_MISMATCH -> "use the same watchdog_protocol on all nodes";
             case NoticeLog.DUPLICATE_NODE -> "let only one host run as that node";
             default -> "check wd_authkey first, which must be the same on all nodes";
