@@ -1,4 +1,4 @@
-# The hosts of one cluster. Their order determines the node numbers, so add new hosts at the end.
+# The hosts of one cluster. Add new hosts at the end, because the first one must be a member.
 pgwatchdog:
   hosts:
     pg1:

@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.pgwatchdog.itest.aws.AwsIds;
@@ -116,6 +117,29 @@ class AutomationIT {
                                                     + "  on node 0 \\(\\S+, aws_route_table\\).*"));
             assertThat(vpc.leadsTo(AwsIds.MAIN_TABLE)).isPresent();
             assertThat(changes(control, CREATE)).containsExactly(0, 0);
+        }
+    }
+
+    @Test
+    @Tag("night")
+    void aHostIsReplacedThroughTheInventory() throws IOException {
+        try (var cluster = InstalledCluster.of(DebianRelease.TRIXIE, 4)) {
+            IntStream.range(0, 4).forEach(cluster::createDatabase);
+            prepare(cluster.machines(), "s/vip: .*/vip: " + cluster.network().vip() + "/");
+            assertThat(changes(cluster.machine(0), CREATE)).hasSize(3);
+            cluster.sh(
+                    0,
+                    "cd "
+                            + DIRECTORY
+                            + "; sed -i s/pg2:/pg4:/ inventory.yml; echo '    pgwatchdog_removed: [pg2]' >>inventory.yml");
+            cluster.machine(1).expectDaemonExit();
+            assertThat(changes(cluster.machine(0), "Then apply the inventory:")).hasSize(3);
+            cluster.expect(List.of(0, 2, 3), 3);
+            cluster.awaitCluster(0);
+            assertThat(cluster.status()).contains("2 of 3 needed").doesNotContain("pg2:5432");
+            assertThat(changes(cluster.machine(0), "Then apply the inventory:"))
+                    .containsExactly(0, 0, 0);
+            assertThat(changes(cluster.machine(0), CREATE)).containsExactly(0, 0, 0);
         }
     }
 
