@@ -48,7 +48,10 @@ public record Choice(
         Promotions chosen = before.promotions().choosing(epoch(next), successor, confirmers);
         return before.with(
                 next,
-                forced ? new Promotions(chosen.epoch(), chosen.superseded(), Map.of()) : chosen);
+                forced
+                        ? new Promotions(
+                                chosen.epoch(), chosen.superseded(), Map.of(), chosen.redirected())
+                        : chosen);
     }
 
     /// Only a member with a vote may enter the record.
@@ -120,16 +123,20 @@ public record Choice(
                 .toList();
     }
 
-    /// A former primary starts without a source. One that an earlier choice has replaced may have followed that successor.
+    /// A former primary has no source unless a failover has given it one. One that an earlier choice has replaced may have followed
+    /// that successor.
     private boolean cannotConnect(Report one) {
         ClusterRecord record = before.base();
         boolean mayHaveFollowed =
                 successor.backend() == record.primary()
                         && !before.epoch().awaitsVerificationOf(record.primary());
+        boolean wasPrimary =
+                one.backend() == record.primary()
+                        || (record.replaced().contains(one.backend()) && !mayHaveFollowed);
         return isCutOff(one)
                 || one.has(Flag.ISOLATED)
-                || one.backend() == record.primary()
-                || (record.replaced().contains(one.backend()) && !mayHaveFollowed);
+                || one.backend() == successor.backend()
+                || (wasPrimary && !before.promotions().redirected().contains(one.backend()));
     }
 
     private static boolean needsPromotionToCommit(Report one) {

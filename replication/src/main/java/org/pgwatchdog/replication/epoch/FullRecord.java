@@ -4,6 +4,7 @@ import java.util.Collections;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.pgwatchdog.database.WalPosition;
 import org.pgwatchdog.replication.membership.Members;
@@ -117,7 +118,13 @@ public record FullRecord(
                 && end.offset() <= epoch().required().offset()) {
             confirmers.remove(standby.backend(), end.timeline());
         }
-        return next(new Promotions(epoch(), promotions.superseded(), confirmers));
+        Set<Integer> redirected = new TreeSet<>(promotions.redirected());
+        if (epoch().isStored()
+                && (standby.backend() == base.primary()
+                        || base.replaced().contains(standby.backend()))) {
+            redirected.add(standby.backend());
+        }
+        return next(new Promotions(epoch(), promotions.superseded(), confirmers, redirected));
     }
 
     /// Returns the version that has epochs if all members support them, and none otherwise. They do not begin during a failover.

@@ -19,8 +19,13 @@ import org.pgwatchdog.replication.rules.WalHistory;
 /// @param epoch [Epoch#NONE] while some member cannot store it
 /// @param superseded by backend, how its last epoch has ended
 /// @param confirmers by backend, a timeline on which any commit in its WAL may have been acknowledged
-public record Promotions(Epoch epoch, Map<Integer, End> superseded, Map<Integer, Long> confirmers) {
-    public static final Promotions NONE = new Promotions(Epoch.NONE, Map.of(), Map.of());
+/// @param redirected the recorded or replaced primaries that a failover has told to fetch WAL, so that they may have a source
+public record Promotions(
+        Epoch epoch,
+        Map<Integer, End> superseded,
+        Map<Integer, Long> confirmers,
+        Set<Integer> redirected) {
+    public static final Promotions NONE = new Promotions(Epoch.NONE, Map.of(), Map.of(), Set.of());
 
     /// The end of an epoch.
     ///
@@ -30,6 +35,7 @@ public record Promotions(Epoch epoch, Map<Integer, End> superseded, Map<Integer,
     public Promotions {
         superseded = Collections.unmodifiableMap(new TreeMap<>(superseded));
         confirmers = Collections.unmodifiableMap(new TreeMap<>(confirmers));
+        redirected = Collections.unmodifiableSet(new TreeSet<>(redirected));
     }
 
     /// The first epoch of a cluster whose primary is already running.
@@ -49,7 +55,7 @@ public record Promotions(Epoch epoch, Map<Integer, End> superseded, Map<Integer,
     }
 
     public Promotions with(Epoch other) {
-        return new Promotions(other, superseded, confirmers);
+        return new Promotions(other, superseded, confirmers, redirected);
     }
 
     /// Returns the state after a failover has chosen this standby. If an operator returns to an abandoned timeline, the cluster
@@ -64,7 +70,9 @@ public record Promotions(Epoch epoch, Map<Integer, End> superseded, Map<Integer,
         Map<Integer, End> ends = new TreeMap<>(superseded);
         ends.put(epoch.primary(), new End(epoch.number(), common));
         ends.remove(next.primary());
-        return new Promotions(next, ends, confirmersWith(compared, timeline));
+        Set<Integer> others = new TreeSet<>(redirected);
+        others.remove(next.primary());
+        return new Promotions(next, ends, confirmersWith(compared, timeline), others);
     }
 
     /// Returns the state that belongs to the next version of the record. A primary or timeline that no failover has chosen begins an
@@ -85,7 +93,7 @@ public record Promotions(Epoch epoch, Map<Integer, End> superseded, Map<Integer,
             recorded.remove(next.primary());
         }
         return new Promotions(
-                adopted(next), superseded, confirmersWith(recorded, before.timeline()));
+                adopted(next), superseded, confirmersWith(recorded, before.timeline()), redirected);
     }
 
     /// Returns the state after an operator has accepted the primary of this record, with whatever commits it lacks.
@@ -93,7 +101,7 @@ public record Promotions(Epoch epoch, Map<Integer, End> superseded, Map<Integer,
         Map<Integer, End> ends = new TreeMap<>(superseded);
         ends.remove(next.primary());
         return epoch.isStored() && next.isInUse()
-                ? new Promotions(adopted(next), ends, Map.of())
+                ? new Promotions(adopted(next), ends, Map.of(), redirected)
                 : NONE;
     }
 
@@ -131,12 +139,18 @@ public record Promotions(Epoch epoch, Map<Integer, End> superseded, Map<Integer,
     }
 
     /// Returns the report of a server with only the WAL that belongs to the cluster's history. One that has had no source since its
-    /// abandoned promotion cannot have confirmed a later commit.
+    /// abandoned promotion cannot have confirmed a later commit, and all earlier ones lie before the required position.
     public Report withoutAbandonedWal(Report server) {
         OptionalLong from = abandonedFrom(server);
-        return from.orElse(0) > 0 && server.has(Details.Flag.ISOLATED)
-                ? WalEnd.truncated(server, WalEnd.positionAt(server, from.getAsLong()))
-                : server;
+        if (from.orElse(0) <= 0 || !server.has(Details.Flag.ISOLATED)) {
+            return server;
+        }
+        long needed =
+                epoch.required().equals(Report.NOWHERE)
+                        ? Long.MAX_VALUE
+                        : epoch.required().offset();
+        return WalEnd.truncated(
+                server, WalEnd.positionAt(server, Math.min(from.getAsLong(), needed)));
     }
 
     /// Whether this server has written abandoned WAL at positions that the primary's history has too. Neither PostgreSQL nor `pg_rewind`

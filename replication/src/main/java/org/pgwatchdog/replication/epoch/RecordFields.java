@@ -2,8 +2,11 @@ package org.pgwatchdog.replication.epoch;
 
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -43,6 +46,13 @@ public final class RecordFields {
                             record.promotions().superseded(),
                             end -> end.epoch() + "-" + end.timeline()));
             fields.put("confirmers", list(record.promotions().confirmers(), String::valueOf));
+            if (!record.promotions().redirected().isEmpty()) {
+                fields.put(
+                        "redirected",
+                        record.promotions().redirected().stream()
+                                .map(String::valueOf)
+                                .collect(Collectors.joining(",")));
+            }
         }
         return fields.entrySet().stream()
                 .map(field -> field.getKey() + "=" + field.getValue())
@@ -102,7 +112,10 @@ public final class RecordFields {
         Map<Integer, Long> confirmers = new TreeMap<>();
         entries(take(fields, "confirmers"), 2)
                 .forEach(it -> confirmers.put(it.getFirst().intValue(), it.get(1)));
-        return new Promotions(epoch, superseded, confirmers);
+        Set<Integer> redirected = new TreeSet<>();
+        entries(Objects.requireNonNullElse(fields.remove("redirected"), ""), 1)
+                .forEach(it -> redirected.add(it.getFirst().intValue()));
+        return new Promotions(epoch, superseded, confirmers, redirected);
     }
 
     private static String take(Map<String, String> fields, String name) {

@@ -160,6 +160,31 @@ final class VerifiedPromotionTest {
     }
 
     @Test
+    void aReplacedSuccessorThatWasToldToFetchWalMayConfirmTheFirstCommits() {
+        Report former = Reports.synchronous("ANY 1 (b, c)", cutOff(0, 1, 300));
+        List<Report> reports = List.of(former, silent(1), cutOff(2, 1, 200));
+        FullRecord chosen = choose(SUCCESSOR, silent(0), SUCCESSOR, cutOff(2, 1, 200));
+        String stored =
+                FullCopy.proposal(new RecordCopy.Ballot(1, 1), chosen.beforeCatchUpOf(SUCCESSOR))
+                        .format();
+        FullRecord redirected = FullCopy.parse(stored).orElseThrow().record();
+
+        assertThat(
+                        new Choice(chosen, former, reports, false, 0)
+                                .record(NAMES)
+                                .epoch()
+                                .provesNoCommitOn(0))
+                .isTrue();
+        assertThat(
+                        new Choice(redirected, former, reports, false, 0)
+                                .record(NAMES)
+                                .epoch()
+                                .provesNoCommitOn(0))
+                .as("SAFETY")
+                .isFalse();
+    }
+
+    @Test
     void walFromACatchUpDoesNotCountAsConfirmed() {
         FullRecord chosen = choose(SUCCESSOR, silent(0), SUCCESSOR, cutOff(2, 1, 150));
         Report further = cutOff(2, 1, 210);
