@@ -39,6 +39,9 @@ final class Failover {
     /// How long one attempt to fetch the missing WAL from another standby lasts. The servers are compared again before the next one.
     private static final Duration CATCH_UP = Duration.ofSeconds(10);
 
+    /// The part of that attempt after which the source is asked whether it still has the WAL, if none has arrived.
+    private static final Duration FIRST_WAL = Duration.ofSeconds(2);
+
     /// How long the leader waits for the reply of a node that answers no beacon.
     private static final Duration SILENCE = Duration.ofSeconds(2);
 
@@ -478,7 +481,7 @@ final class Failover {
             return;
         }
         boolean accepted = heard(send(Order.of(Order.Kind.CATCH_UP, backend, source)));
-        Report after = accepted ? awaitCatchUp(backend, goal) : Report.unknown(backend);
+        Report after = accepted ? awaitCatchUp(before, goal) : Report.unknown(backend);
         if (after.hasAllOf(goal)) {
             notes.add("it fetched the missing WAL from backend " + source);
         } else if (!succession.shouldRepeatCatchUp(before, after, goal)) {
@@ -497,12 +500,27 @@ final class Failover {
         }
     }
 
+    private Report awaitCatchUp(Report before, Report source) {
+        int backend = before.backend();
+        Report early = awaitWal(backend, source, FIRST_WAL);
+        if (early.hasAllOf(source) || isLost(backend) || isLost(source.backend())) {
+            return early;
+        }
+        boolean isFutile =
+                early.answers()
+                        && !ReplayTime.hasAdvanced(before, early)
+                        && send(Order.of(Order.Kind.INSPECT, source.backend(), backend))
+                                .history()
+                                .isGoneFor(early);
+        return isFutile ? early : awaitWal(backend, source, CATCH_UP.minus(FIRST_WAL));
+    }
+
     /// Returns the standby's report when it has all WAL of its source, when one of their hosts is lost, or when the time is over.
-    private Report awaitCatchUp(int backend, Report source) {
+    private Report awaitWal(int backend, Report source, Duration limit) {
         var last = new AtomicReference<>(Report.unknown(backend));
         boolean _ =
                 Polling.until(
-                        CATCH_UP,
+                        limit,
                         () -> {
                             last.set(databases.look(backend));
                             return last.get().hasAllOf(source)

@@ -263,7 +263,8 @@ final class ManagedServer implements AutoCloseable {
                 case INSPECT -> {
                     Report report = report();
                     WalHistory history =
-                            report.is(Report.State.PRIMARY)
+                            (report.is(Report.State.PRIMARY)
+                                            || (report.answers() && order.other() >= 0))
                                     ? session.history(report.timeline())
                                     : WalHistory.NONE;
                     return new Reply(Trouble.NONE, "", report, history, 0, false);

@@ -16,7 +16,7 @@ public record Order(Kind kind, int backend, int other, String slot, boolean forc
     public enum Kind {
         /// Report. If an operator's request is forced, only the server's own node may answer, because SQL does not show a rebuild.
         LOOK(3),
-        /// Report, with the history of the log.
+        /// Report, with the WAL history of a primary. A standby includes it too if the order names a server that wants its WAL.
         INSPECT(5),
         /// Make a slot for the other backend.
         ADMIT(5),
