@@ -14,6 +14,7 @@ final class StandbyReplay {
     private Duration damagedSince = Duration.ZERO;
     private long damagedAt = -1;
     private long restartedAt = -1;
+    private Duration lastRestart = Duration.ZERO;
     private boolean mustLeaveTarget;
 
     /// Whether the standby must go on replaying before it is pointed at this primary or rewound, because only then is it certain where
@@ -52,12 +53,15 @@ final class StandbyReplay {
     }
 
     /// PostgreSQL remembers that it has received the damaged WAL, and reads it again without waiting for the primary. Only after a
-    /// restart does it wait, and a second restart would not help.
+    /// restart does it wait. The restart is repeated after a while, because a failover may have prevented it or undone its effect.
     boolean mustRestartForDamage() {
-        return isDamageLasting() && restartedAt != damagedAt;
+        return isDamageLasting()
+                && (restartedAt != damagedAt
+                        || now.minus(lastRestart).compareTo(RetrySchedule.LONGEST_PAUSE) >= 0);
     }
 
     void restarted() {
         restartedAt = damagedAt;
+        lastRestart = now;
     }
 }
