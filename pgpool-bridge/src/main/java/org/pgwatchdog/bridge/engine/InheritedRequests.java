@@ -14,9 +14,7 @@ final class InheritedRequests {
 
     /// Takes note of this process's first view of Pgpool-II.
     void first(PoolView view, MonotonicTime now) {
-        if (!hasPrimary(view)) {
-            until = now.plus(EngineLimits.OWN_CHANGE_MEMORY);
-        }
+        until = now.plus(hasPrimary(view) ? DRAINING : EngineLimits.OWN_CHANGE_MEMORY);
     }
 
     void seen(PoolView view, MonotonicTime now) {
