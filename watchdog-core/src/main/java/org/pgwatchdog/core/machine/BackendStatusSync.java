@@ -429,7 +429,12 @@ final class BackendStatusSync {
             adoptVersion(said.mark().get());
             cluster.sender().accept(from.id(), id);
         }
-        BackendStatuses status = configured(withKnownPrimary(said.statuses()));
+        // With a record, a primary that only this node remembers would keep it from voting on the
+        // recorded one.
+        boolean isComplete =
+                said.mark().isPresent() && cluster.config().failover().promotesByRecord();
+        BackendStatuses status =
+                configured(isComplete ? said.statuses() : withKnownPrimary(said.statuses()));
         if (mayBeHalfWritten(status)) {
             return;
         }
