@@ -627,6 +627,17 @@ final class Checker {
     }
 
     /// Whether the timeline of its log has a number that was given twice.
+    /// Whether the history files of two servers name the same timeline and switch point for different WAL.
+    private boolean descendFromTwins(SimPostgres database, SimPostgres primary) {
+        return branches.stream()
+                .filter(own -> database.branch.isOrFollows(own) && !primary.branch.isOrFollows(own))
+                .anyMatch(own ->
+                        branches.stream()
+                                .filter(primary.branch::isOrFollows)
+                                .anyMatch(other ->
+                                        other.number == own.number && other.fork == own.fork));
+    }
+
     private boolean isTwin(SimPostgres database) {
         return branches.stream().filter(one -> one.number == database.branch.number).count() > 1;
     }
@@ -656,6 +667,7 @@ final class Checker {
             case SECOND_PRIMARY, AHEAD_OF_PRIMARY ->
                     (diverged
                                     && (isTwin(database)
+                                            || descendFromTwins(database, primary)
                                             || database.branch.number > primary.branch.number))
                             || continuesAbandonedTimeline(primary, database);
             case HAS_LOST_COMMITS -> diverged && !hasAllCommits(primary);

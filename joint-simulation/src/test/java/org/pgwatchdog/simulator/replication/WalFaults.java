@@ -81,10 +81,13 @@ final class WalFaults {
         }
     }
 
-    private static void removeTarget(SimPostgres server) {
+    private void removeTarget(SimPostgres server) {
         if (server.runs() && server.recoveryTarget != SimPostgres.NEVER) {
             server.stop();
             server.start(true);
+            if (!server.runs()) {
+                world.checker.stoppedByOperator(server.id);
+            }
         }
         server.recoveryTarget = SimPostgres.NEVER;
     }

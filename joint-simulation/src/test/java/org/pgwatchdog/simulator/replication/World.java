@@ -168,9 +168,7 @@ final class World {
 
         for (SimPostgres database : databases) {
             database.tick();
-            if (database.isPrimary() && database.host.isReachable()) {
-                servedAt[database.id] = now();
-            }
+            servedAt[database.id] = servedAt(database);
         }
         cluster.tick();
         checker.tick();
@@ -193,7 +191,7 @@ final class World {
 
     /// When it could last be reached as a primary.
     long servedAt(SimPostgres database) {
-        return servedAt[database.id];
+        return database.isPrimary() && database.host.isReachable() ? now() : servedAt[database.id];
     }
 
     long now() {
