@@ -184,7 +184,7 @@ public final class LocalMember implements MemberNode {
                         own.isStored() ? MembersText.format(own) : "",
                         List.of(id()),
                         "",
-                        node.acceptsWrites().getAsBoolean());
+                        node.acceptsWrites().getAsBoolean() || seesWorkingCluster());
         if (isConnected(host.id())) {
             return node.peers()
                     .ask(NodeId.of(host.id()), MemberRequests.TYPE, request)
@@ -205,6 +205,17 @@ public final class LocalMember implements MemberNode {
         } finally {
             openQuestions.decrementAndGet();
         }
+    }
+
+    /// The host of the primary may learn of a forced change from this node, and would then report nothing itself.
+    private boolean seesWorkingCluster() {
+        return snapshot()
+                .filter(now -> now.leader().isPresent() && now.quorum().permitsEscalation())
+                .flatMap(now ->
+                        now.backends()
+                                .flatMap(known -> now.node(known.primaryNodeId()))
+                                .filter(host -> host.id().equals(now.local()) || host.reachable()))
+                .isPresent();
     }
 
     List<Integer> connected() {

@@ -15,7 +15,7 @@ import org.pgwatchdog.wire.auth.PeerAuthentication;
 /// @param members for [Kind#EXCHANGE], those of the sender in the format of [MembersText]; empty if it stores none
 /// @param nodes the sender of an exchange, the member to remove, or the members to keep
 /// @param host the host to add
-/// @param hasWritten whether the sender of an exchange has a primary that accepts writes
+/// @param hasWritten whether the sender of an exchange belongs to a cluster that accepts writes
 public record MemberRequest(
         Kind kind, String members, List<Integer> nodes, String host, boolean hasWritten) {
     public static final Codec<MemberRequest> CODEC = OrderJson.codec(MemberRequest.class);

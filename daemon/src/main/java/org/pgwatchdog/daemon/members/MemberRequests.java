@@ -120,15 +120,19 @@ public record MemberRequests(LocalMember local, Optional<MemberChanges> changes)
                 request.members().isEmpty() ? Members.NONE : MembersText.parse(request.members());
         Members own = members.exchange(theirs);
         int sender = request.nodes().getFirst();
-        if (own.supersedes(theirs) && !own.has(sender) && request.hasWritten()) {
+        boolean wasForcedOut =
+                own.supersedes(theirs)
+                        && !own.has(sender)
+                        && !own.recoveries().equals(theirs.recoveries());
+        if (wasForcedOut && request.hasWritten()) {
             local.node()
                     .notices()
                     .raise(
                             NoticeLog.FORMER_MEMBER_WROTE,
-                            "the former member "
+                            "the hosts that were given up have had a writable primary after the quorum was forced, as the former member "
                                     + sender
-                                    + " has accepted writes after the quorum was forced. It is now fenced, and its data is kept."
-                                    + " Save any commits that you need from it before you add the host again");
+                                    + " reports."
+                                    + " It is now fenced, and its data is kept. Save any commits that you need from it before you add the host again");
         }
     }
 
