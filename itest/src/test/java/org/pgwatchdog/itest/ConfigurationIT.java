@@ -191,10 +191,16 @@ class ConfigurationIT extends ProcedureScenario {
         List.of(0, 1)
                 .forEach(id ->
                         cluster.type(
-                                id, "operate/hosts.md", "add the new address to `pg_hba.conf`:"));
+                                id,
+                                "operate/hosts-by-hand.md",
+                                "add the new address to `pg_hba.conf`:"));
         cluster.type(2, "apt install ./pgwatchdog_*.deb");
 
-        assertThat(cluster.type(2, "operate/hosts.md", "On the new host, join the cluster:"))
+        assertThat(
+                        cluster.type(
+                                2,
+                                "operate/hosts-by-hand.md",
+                                "On the new host, join the cluster:"))
                 .contains(
                         "copied from the primary into postgresql.conf:",
                         "this host does not differ from the primary",

@@ -20,7 +20,7 @@ import org.pgwatchdog.itest.systemd.ManualPage;
 class FromPatroniIT {
     private static final ManualPage PAGE = new ManualPage("start/from-patroni.md");
     private static final String PIN = "to `pg1` without checks:";
-    private static final String HOSTS_PAGE = "operate/hosts.md";
+    private static final String DISSOLVE_PAGE = "operate/dissolve.md";
     private static final int HAPROXY_PORT = 5000;
 
     /// The shortest times, which the benchmark uses, do not survive a busy machine.
@@ -105,10 +105,10 @@ class FromPatroniIT {
 
     private void returnToPatroni() {
         step(PIN, 0, 1, 2);
-        cluster.type(0, HOSTS_PAGE, "turn off failover and fencing.");
+        cluster.type(0, DISSOLVE_PAGE, "turn off failover and fencing.");
         cluster.backends()
-                .forEach(id -> cluster.type(id, HOSTS_PAGE, "stop the cluster's services:"));
-        cluster.type(0, HOSTS_PAGE, "slots, roles and synchronous standbys.");
+                .forEach(id -> cluster.type(id, DISSOLVE_PAGE, "stop the cluster's services:"));
+        cluster.type(0, DISSOLVE_PAGE, "slots, roles and synchronous standbys.");
         unnoticedStep("restore the saved configuration:", 1, 2);
         type("restore the saved configuration:", 0);
         step("start both on `pg1`:", 0);

@@ -16,10 +16,10 @@ import org.pgwatchdog.itest.net.Await;
 import org.pgwatchdog.itest.net.Safety;
 import org.pgwatchdog.itest.systemd.ManualPage;
 
-/// The procedures of docs/operate/hosts.md.
+/// The procedures of docs/operate/hosts-by-hand.md.
 @RunsDatabases
 class HostChangesIT extends ProcedureScenario {
-    private static final ManualPage PAGE = new ManualPage("operate/hosts.md");
+    private static final ManualPage PAGE = new ManualPage("operate/hosts-by-hand.md");
     private static final String INSTALL = "apt install ./pgwatchdog_*.deb";
     private static final String JOIN = "On the new host, join the cluster:";
     private static final String SESSIONS =
@@ -79,7 +79,7 @@ class HostChangesIT extends ProcedureScenario {
         assertUndisturbed(session, List.of(0, 1, 2));
     }
 
-    /// In CI, [ConfigurationIT] replaces a host, and the next step changes the list of nodes.
+    /// In CI, [ConfigurationIT] replaces a host.
     @Tag("night")
     @Test
     @Order(3)
@@ -104,7 +104,8 @@ class HostChangesIT extends ProcedureScenario {
         assertThat(cluster.status()).contains("pg4:9000", "pg4:5432").doesNotContain("pg3:9000");
     }
 
-    /// If the previous test has left the name `pg3` unused, the page's last two names change places.
+    /// If the previous test has left the name `pg3` unused, the page's last two names change places. In CI, [MembersIT] adds a host.
+    @Tag("night")
     @Test
     @Order(4)
     void fourthHostIsAddedAndCanServeClients() {

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 import org.pgwatchdog.itest.net.Await;
 import org.pgwatchdog.itest.net.Safety;
 
-/// The procedure of docs/failover/failures.md for the last host of a cluster, the way back to a cluster, and its dissolution.
+/// The procedure of docs/operate/hosts-by-hand.md for the last host of a cluster, the way back to a cluster, and its dissolution.
 ///
 /// All three hosts are isolated from each other, so that each is in the situation of the last host. One cluster thus tests the
 /// procedure for the primary and for the standbys.
@@ -36,7 +36,8 @@ class LostMajorityIT {
                     () -> cluster.sh(0, "ps -o state= -C postgres").contains("T"));
 
             for (int id : cluster.backends()) {
-                cluster.type(id, "failover/failures.md", "Run them as root on the remaining host:");
+                cluster.type(
+                        id, "operate/hosts-by-hand.md", "Run them as root on the remaining host:");
                 cluster.sql(id, "INSERT INTO written VALUES (0)");
                 assertThat(cluster.sql(id, "DELETE FROM written WHERE n = 0"))
                         .isEqualTo("DELETE 1");
@@ -64,10 +65,10 @@ class LostMajorityIT {
         for (int id : List.of(0, 2)) {
             cluster.install(id, id);
             cluster.type(id, "apt install ./pgwatchdog_*.deb");
-            cluster.type(id, "operate/hosts.md", "On the new host, join the cluster:");
+            cluster.type(id, "operate/hosts-by-hand.md", "On the new host, join the cluster:");
         }
 
-        cluster.type(1, "failover/failures.md", "and start pgwatchdog there:");
+        cluster.type(1, "operate/hosts-by-hand.md", "and start pgwatchdog there:");
 
         cluster.awaitCluster(1);
         cluster.awaitStatus(status -> status.contains("no acknowledged commit would be lost"));
@@ -76,16 +77,18 @@ class LostMajorityIT {
 
     private static void dissolve(InstalledCluster cluster) {
         String started = cluster.sql(1, "SELECT pg_postmaster_start_time()");
-        cluster.type(0, "operate/hosts.md", "turn off failover and fencing.");
-        cluster.backends()
-                .forEach(
-                        id -> cluster.type(id, "operate/hosts.md", "stop the cluster's services:"));
-        cluster.type(1, "operate/hosts.md", "slots, roles and synchronous standbys.");
-        List.of(0, 2)
-                .forEach(id -> cluster.type(id, "operate/hosts.md", "stop PostgreSQL for good."));
+        cluster.type(0, "operate/dissolve.md", "turn off failover and fencing.");
         cluster.backends()
                 .forEach(id ->
-                        cluster.type(id, "operate/hosts.md", "On each host, remove the package:"));
+                        cluster.type(id, "operate/dissolve.md", "stop the cluster's services:"));
+        cluster.type(1, "operate/dissolve.md", "slots, roles and synchronous standbys.");
+        List.of(0, 2)
+                .forEach(
+                        id -> cluster.type(id, "operate/dissolve.md", "stop PostgreSQL for good."));
+        cluster.backends()
+                .forEach(id ->
+                        cluster.type(
+                                id, "operate/dissolve.md", "On each host, remove the package:"));
 
         assertThat(cluster.sql(1, "SELECT pg_postmaster_start_time()")).isEqualTo(started);
         cluster.sh(1, "systemctl restart postgresql@15-main");

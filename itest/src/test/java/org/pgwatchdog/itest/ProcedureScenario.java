@@ -63,7 +63,7 @@ abstract class ProcedureScenario {
     /// Removes the entries for the network address with this number from pg_hba.conf on these hosts.
     final void removeRules(int address, List<Integer> hosts) {
         String command =
-                new ManualPage("operate/hosts.md")
+                new ManualPage("operate/hosts-by-hand.md")
                         .blockAfter("For the old address")
                         .replace("192.0.2.12", cluster.network().host(address).address());
         hosts.forEach(id -> cluster.type(id, command));
