@@ -50,6 +50,8 @@ nav:
       - operate/maintenance.md
       - operate/postgresql-configuration.md
       - operate/hosts.md
+      - operate/hosts-by-hand.md
+      - operate/dissolve.md
       - operate/storage.md
       - operate/backup.md
       - operate/replication-slots.md

@@ -1,6 +1,6 @@
 -- Removes what pgwatchdog has added to a PostgreSQL server: its synchronous standbys, replication slots and roles.
 -- Run it with psql as a superuser on the server that remains, after pgwatchdog has been stopped on all hosts.
--- It can be repeated. See "Dissolve a cluster" in docs/operate/hosts.md.
+-- It can be repeated. See docs/operate/dissolve.md.
 \set ON_ERROR_STOP on
 SET synchronous_commit = local;
 SET statement_timeout = 0;
