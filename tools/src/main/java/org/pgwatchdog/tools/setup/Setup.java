@@ -174,14 +174,7 @@ public final class Setup {
         PrimaryFencing fencing = new PrimaryFencing(conf, host, request, notes);
         fencing.addTo(own, nodes.size());
         Optional<PcpLogin> login = pcpLogin(own, lines);
-        switch (replication.mode()) {
-            case "managed" -> {
-                lines.healthCheck();
-                lines.search();
-            }
-            case "relay" -> lines.search();
-            default -> {}
-        }
+        addTimeouts(lines, replication.mode());
         aws.addRouteTables(own, draft -> settingsWith(draft, node, forPool));
         ownFiles(own, node, login);
         SettingsResult.Loaded result =
@@ -213,6 +206,17 @@ public final class Setup {
                                 node.id(),
                                 Configuration.withoutGaps(nodes).size(),
                                 nodes.get(node.id())));
+    }
+
+    private static void addTimeouts(OwnLines lines, String mode) {
+        switch (mode) {
+            case "managed" -> {
+                lines.healthCheck();
+                lines.search();
+            }
+            case "relay" -> lines.search();
+            default -> {}
+        }
     }
 
     private void requireTls(OwnFile own) {
