@@ -40,7 +40,7 @@ final class Failover {
     private static final Duration CATCH_UP = Duration.ofSeconds(10);
 
     /// The part of that attempt after which the source is asked whether it still has the WAL, if none has arrived.
-    private static final Duration FIRST_WAL = Duration.ofSeconds(2);
+    private static final Duration WAL_PATIENCE = Duration.ofSeconds(2);
 
     /// How long the leader waits for the reply of a node that answers no beacon.
     private static final Duration SILENCE = Duration.ofSeconds(2);
@@ -502,25 +502,35 @@ final class Failover {
 
     private Report awaitCatchUp(Report before, Report source) {
         int backend = before.backend();
-        Report early = awaitWal(backend, source, FIRST_WAL);
-        if (early.hasAllOf(source) || isLost(backend) || isLost(source.backend())) {
-            return early;
-        }
-        boolean isFutile =
-                early.answers()
-                        && !ReplayTime.hasAdvanced(before, early)
-                        && send(Order.of(Order.Kind.INSPECT, source.backend(), backend))
-                                .history()
-                                .isGoneFor(early);
-        return isFutile ? early : awaitWal(backend, source, CATCH_UP.minus(FIRST_WAL));
+        var time = new TimeLimit(CATCH_UP);
+        Report now = before;
+        Report earlier;
+        do {
+            earlier = now;
+            now = awaitWal(backend, source);
+        } while (!now.hasAllOf(source)
+                && !isLost(backend)
+                && !isLost(source.backend())
+                && !time.spent()
+                && !Thread.currentThread().isInterrupted()
+                && !isFutile(earlier, now, source.backend()));
+        return now;
+    }
+
+    private boolean isFutile(Report earlier, Report now, int source) {
+        return now.answers()
+                && !ReplayTime.hasAdvanced(earlier, now)
+                && send(Order.of(Order.Kind.INSPECT, source, now.backend()))
+                        .history()
+                        .isGoneFor(now);
     }
 
     /// Returns the standby's report when it has all WAL of its source, when one of their hosts is lost, or when the time is over.
-    private Report awaitWal(int backend, Report source, Duration limit) {
+    private Report awaitWal(int backend, Report source) {
         var last = new AtomicReference<>(Report.unknown(backend));
         boolean _ =
                 Polling.until(
-                        limit,
+                        WAL_PATIENCE,
                         () -> {
                             last.set(databases.look(backend));
                             return last.get().hasAllOf(source)
