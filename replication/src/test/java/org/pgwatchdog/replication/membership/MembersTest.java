@@ -25,13 +25,19 @@ class MembersTest {
                                             Member.Stage.ACTIVE))
                             .toList());
 
+    @ParameterizedTest
+    @ValueSource(strings = {"a'b", "a\\b", "a\nb"})
+    void aNameThatWouldChangeTheSyntaxOfAFileIsRefused(String name) {
+        assertThat(MembersText.isValidName(name)).isFalse();
+    }
+
     @Test
     void theRecordStoresAnyNameAndEveryStage() {
         for (Member.Stage stage : Member.Stage.values()) {
             Members members =
                     THREE.forcedTo(List.of(0, 2), "a1")
                             .forcedTo(List.of(2), "b2")
-                            .adding("pg-3.example.org", 5433, "Zürich, 'a'=b")
+                            .adding("pg-3.example.org", 5433, "Zürich, \"a\"=b")
                             .moving(List.of(3), stage);
             FullCopy copy =
                     FullCopy.proposal(
