@@ -334,8 +334,17 @@ final class Checker {
     }
 
     void keeperAsksToAttach(int backend) {
+        ClusterRecord known = storedRecord().orElse(lastRecord);
+        // The keeper may have read the operator's own attachment before this checker has seen it.
+        boolean isRevoked =
+                world.hosts.stream()
+                        .map(host -> host.copy.record().base())
+                        .anyMatch(copy ->
+                                copy.version() > known.version()
+                                        && !copy.detached().contains(backend));
         if (world.now() - recordedAt.getOrDefault(backend, world.now()) > LOOK
-                && storedRecord().orElse(lastRecord).detached().contains(backend)) {
+                && known.detached().contains(backend)
+                && !isRevoked) {
             throw new Complaint(OPERATOR_OVERRULED, "backend " + backend + " is to be attached");
         }
     }
