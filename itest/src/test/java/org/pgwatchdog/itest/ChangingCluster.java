@@ -61,6 +61,12 @@ final class ChangingCluster implements AutoCloseable {
         members.remove(host);
     }
 
+    /// Boots a former member, whose daemon must refuse to start.
+    void bootFormer(int host) {
+        hosts.powerOn(host);
+        hosts.machine(host).expectDaemonExit();
+    }
+
     /// The command of the manual that keeps only this host.
     static String forceCommand(int host) {
         return new ManualPage("failover/failures.md")

@@ -95,7 +95,7 @@ class MembersIT {
                 hosts.lose(1);
                 cluster.client.awaitWrite();
                 cluster.remove(1, 3);
-                hosts.powerOn(1);
+                cluster.bootFormer(1);
                 cluster.awaitShutOut(1);
                 cluster.add(5);
                 cluster.awaitSound();
@@ -130,7 +130,7 @@ class MembersIT {
         cluster.force(primary);
         for (int host : lost) {
             cluster.awaitSound();
-            cluster.hosts.powerOn(host);
+            cluster.bootFormer(host);
             cluster.awaitShutOut(host);
             cluster.add(host);
         }
@@ -146,7 +146,7 @@ class MembersIT {
         cluster.hosts.lose(primary);
         assertThat(cluster.force(survivor)).contains("standby is promoted");
         cluster.awaitSound();
-        lost.parallelStream().forEach(cluster.hosts::powerOn);
+        lost.parallelStream().forEach(cluster::bootFormer);
         lost.forEach(cluster::awaitShutOut);
         lost.forEach(host -> cluster.add(host));
         cluster.awaitSound();
