@@ -199,6 +199,17 @@ public final class ClusterState implements CoreNode {
         return remotes.stream().filter(RemoteNode::isActive).toList();
     }
 
+    /// The other nodes that have a vote. No decision waits for any further node, which may be at a distant site.
+    public List<RemoteNode> remoteVoters() {
+        return remotes.stream().filter(node -> electorate.votes(node.id())).toList();
+    }
+
+    public List<RemoteNode> activeVoters() {
+        return remotes.stream()
+                .filter(node -> node.isActive() && electorate.votes(node.id()))
+                .toList();
+    }
+
     /// Whether all active nodes run pgwatchdog.
     public boolean isAmongPgwatchdogs() {
         for (RemoteNode node : remotes) {

@@ -49,7 +49,7 @@ public final class Electorate {
     }
 
     /// Whether this node counts toward a majority.
-    boolean votes(NodeId node) {
+    public boolean votes(NodeId node) {
         return mayLead(node) || (stored != null && stored.formerVoters().contains(node));
     }
 

@@ -131,7 +131,7 @@ public final class PeerLiveness {
     /// just started, does wait: the other may lead.
     public boolean isLeftAlone() {
         if (cluster.electorate().isStored()) {
-            return cluster.remotes().isEmpty() && cluster.mayLead();
+            return cluster.remoteVoters().isEmpty() && cluster.mayLead();
         }
         if (cluster.remotes().size() != 1 || !cluster.lease().isOn() || !cluster.mayLead()) {
             return false;

@@ -187,7 +187,11 @@ public final class PeerSender {
         int id = freshId();
         for (RemoteNode node : cluster.remotes()) {
             if (node.isActive() && node.isReachable()) {
-                targets.add(node.id());
+                // A beacon also finds out which nodes without a vote are lost.
+                if (cluster.electorate().votes(node.id())
+                        || type == PeerMessageType.IAM_COORDINATOR) {
+                    targets.add(node.id());
+                }
                 reply(node.id(), id, messageFor.apply(node));
             }
         }

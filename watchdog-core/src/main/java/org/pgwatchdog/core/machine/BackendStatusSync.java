@@ -324,7 +324,10 @@ final class BackendStatusSync {
     /// Whether this leader has learned what its standbys know, and they have all that it knows.
     boolean isSameEverywhere() {
         return cluster.leadsLocally()
-                && (!asksMajority() || (isSettled() && readers.silent().isEmpty()));
+                && (!asksMajority()
+                        || (isSettled()
+                                && readers.silent().stream()
+                                        .noneMatch(cluster.electorate()::votes)));
     }
 
     /// Begins a new version, and tells all nodes to read the backend status.

@@ -206,7 +206,8 @@ final class HandOver {
 
     private boolean isKnown() {
         return cluster.standbys().stream()
-                .filter(id -> cluster.remote(id).lease().isPresent())
+                .filter(id ->
+                        cluster.remote(id).lease().isPresent() && cluster.electorate().votes(id))
                 .allMatch(id -> cluster.lease().isHeard(beaconId, id));
     }
 
@@ -222,7 +223,7 @@ final class HandOver {
                 && cluster.rules()
                         .mayOverlap(
                                 cluster.local().addressMayOverlap(),
-                                cluster.activeRemotes().stream().allMatch(HandOver::overlaps));
+                                cluster.activeVoters().stream().allMatch(HandOver::overlaps));
     }
 
     private static boolean overlaps(RemoteNode node) {

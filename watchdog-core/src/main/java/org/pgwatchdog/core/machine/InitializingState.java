@@ -106,11 +106,11 @@ final class InitializingState extends LocalState.Timed {
         if (mustWait() || letsOthersStandFirst()) {
             return Next.stay();
         }
-        if (cluster.activeRemotes().isEmpty()) {
+        if (cluster.activeVoters().isEmpty()) {
             return cluster.mayLead() ? Next.to(new LeaderState(rules)) : rules.startOver();
         }
         boolean anotherStands =
-                cluster.activeRemotes().stream()
+                cluster.activeVoters().stream()
                         .anyMatch(node -> node.state() == WatchdogState.STANDING_FOR_LEADER);
         return anotherStands || !cluster.mayLead()
                 ? Next.to(new ParticipateInElectionState(rules))
@@ -138,7 +138,7 @@ final class InitializingState extends LocalState.Timed {
         deadline = paused ? later : bound.earlierOf(later);
         if (paused && cluster.now().hasReached(nextQuestion)) {
             nextQuestion = later;
-            cluster.activeRemotes().forEach(node -> cluster.sender().requestInfo(node.id()));
+            cluster.activeVoters().forEach(node -> cluster.sender().requestInfo(node.id()));
         }
         return true;
     }
@@ -155,15 +155,15 @@ final class InitializingState extends LocalState.Timed {
     }
 
     private List<RemoteNode> standbysOfOthers() {
-        return cluster.activeRemotes().stream()
+        return cluster.activeVoters().stream()
                 .filter(node -> node.state() == WatchdogState.STANDBY)
                 .toList();
     }
 
     private Duration patience() {
         boolean fast =
-                !cluster.activeRemotes().isEmpty()
-                        && cluster.activeRemotes().stream()
+                !cluster.activeVoters().isEmpty()
+                        && cluster.activeVoters().stream()
                                 .allMatch(InitializingState::looksForALeaderToo);
         if (fast || cluster.liveness().isLeftAlone()) {
             return headStart();
@@ -192,7 +192,7 @@ final class InitializingState extends LocalState.Timed {
     /// How many candidates may stand before this node.
     private int betterCandidates() {
         if (!cluster.mayLead()) {
-            return cluster.activeRemotes().size();
+            return cluster.activeVoters().size();
         }
         Optional<NodeId> designated = cluster.designatedLeader();
         if (designated.isPresent()) {

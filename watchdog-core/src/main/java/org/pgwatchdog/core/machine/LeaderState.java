@@ -290,7 +290,7 @@ final class LeaderState extends LocalState {
         return cluster.pause().paused()
                 || (cluster.lease().isOn()
                         && cluster.escalation().phase() == VipPhase.ESCALATED
-                        && cluster.remotes().stream().allMatch(RemoteNode::runsPgwatchdog));
+                        && cluster.remoteVoters().stream().allMatch(RemoteNode::runsPgwatchdog));
     }
 
     private void beaconIfDue() {

@@ -54,9 +54,9 @@ final class LoadingState extends LocalState.Timed {
     /// Shortens the wait if a majority is there, all active nodes run pgwatchdog, and the others are missing. These get a
     /// moment to start, too.
     private void waitNoLongerThanNeeded() {
-        long here = cluster.remotes().stream().filter(RemoteNode::isActive).count();
+        long here = cluster.remoteVoters().stream().filter(RemoteNode::isActive).count();
         boolean othersAreDown =
-                cluster.remotes().stream()
+                cluster.remoteVoters().stream()
                         .allMatch(
                                 node -> node.isActive() ? node.runsPgwatchdog() : isMissing(node));
         if (othersAreDown && here + 1 >= cluster.votesRequired()) {
@@ -73,6 +73,6 @@ final class LoadingState extends LocalState.Timed {
 
     /// Whether every configured node is active, so that there is nothing left to wait for.
     private boolean everybodyIsHere() {
-        return cluster.remotes().stream().allMatch(RemoteNode::isActive);
+        return cluster.remoteVoters().stream().allMatch(RemoteNode::isActive);
     }
 }

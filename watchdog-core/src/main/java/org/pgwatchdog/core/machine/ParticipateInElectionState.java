@@ -66,13 +66,13 @@ final class ParticipateInElectionState extends LocalState.Timed {
     private boolean isInVain() {
         boolean allVote =
                 cluster.voter().isOn()
-                        && cluster.activeRemotes().stream()
+                        && cluster.activeVoters().stream()
                                 .allMatch(node -> node.lease().isPresent());
         return allVote && cluster.mayLead() && nobodyStands();
     }
 
     private boolean nobodyStands() {
         return cluster.leader().isEmpty()
-                && cluster.activeRemotes().stream().noneMatch(RemoteNode::standsOrLeads);
+                && cluster.activeVoters().stream().noneMatch(RemoteNode::standsOrLeads);
     }
 }

@@ -44,9 +44,10 @@ final class Restart {
                 && !cluster.pause().paused()
                 && !cluster.voter().isAwaitedSuccessor()
                 && cluster.pendingFailovers().isIdle()
-                && !cluster.remotes().isEmpty()
-                && cluster.standbys().size() == cluster.remotes().size()
-                && cluster.remotes().stream().allMatch(node -> node.lease().isPresent());
+                && !cluster.remoteVoters().isEmpty()
+                && cluster.remoteVoters().stream()
+                        .allMatch(node ->
+                                cluster.standbys().contains(node.id()) && node.lease().isPresent());
     }
 
     void begin(String reason) {

@@ -78,7 +78,7 @@ final class StatusAcks {
 
     /// Whether all active nodes that can answer have done so.
     boolean isComplete() {
-        return cluster.activeRemotes().stream()
+        return cluster.activeVoters().stream()
                 .filter(cluster.pendingFailovers()::exchangesVersionsWith)
                 .allMatch(node -> heard.contains(node.id()));
     }
