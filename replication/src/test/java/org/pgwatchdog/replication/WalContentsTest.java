@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.nio.file.Files;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
@@ -57,7 +59,13 @@ final class WalContentsTest {
                         .isBetween(written, number(primary, "pg_current_wal_flush_lsn()"));
                 assertThat(extent.damaged()).isFalse();
                 assertThat(wal.isIntact(before, extent.end())).isTrue();
-                assertThat(wal.mayHaveCommit(before, extent.end())).isTrue();
+                assertThat(
+                                wal.mayHaveCommit(
+                                        before,
+                                        extent.end(),
+                                        Instant.now().minus(Duration.ofMinutes(10))))
+                        .isTrue();
+                assertThat(wal.mayHaveCommit(before, extent.end(), Instant.now())).isFalse();
                 if (round % 10 == 0) {
                     trio.sql(0, "CHECKPOINT");
                     trio.sql(1, "CHECKPOINT");
@@ -97,8 +105,8 @@ final class WalContentsTest {
             WalContents wal = trio.server(0).walContents();
             long beforeLong = ends.get(1);
             long afterLong = ends.get(2);
-            assertThat(wal.mayHaveCommit(ends.getFirst(), new WalPosition(1, ends.getLast())))
-                    .isFalse();
+            var last = new WalPosition(1, ends.getLast());
+            assertThat(wal.mayHaveCommit(ends.getFirst(), last, Instant.MIN)).isFalse();
             assertThat(read(trio, afterLong, 0)).as("intact").isEqualTo(new WalEnd(end, false));
 
             faults.damagePage(0, beforeLong + SEGMENT);

@@ -1,6 +1,7 @@
 package org.pgwatchdog.database.timeline;
 
 import java.io.IOException;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import org.pgwatchdog.database.WalPosition;
@@ -33,5 +34,7 @@ public interface WalContents {
     boolean isIntact(long replayed, WalPosition to) throws IOException;
 
     /// Whether a transaction was committed or prepared between two ends of records. WAL that cannot be read may contain one.
-    boolean mayHaveCommit(long from, WalPosition to) throws IOException;
+    ///
+    /// @param since transactions that ended earlier by their primary's clock do not count
+    boolean mayHaveCommit(long from, WalPosition to, Instant since) throws IOException;
 }

@@ -3,6 +3,9 @@ package org.pgwatchdog.database.wal;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.zip.CRC32C;
@@ -24,6 +27,21 @@ final class WalCursor {
 
     /// `COMMIT`, `PREPARE` and `COMMIT_PREPARED`.
     private static final Set<Integer> COMMITS = Set.of(0x00, 0x10, 0x30);
+
+    private static final int PREPARE = 0x10;
+
+    /// The offset of `prepared_at` in `xl_xact_prepare`. The data of a commit begins with its time.
+    private static final int PREPARED_AT = 16;
+
+    /// The sizes of the headers before a record's main data, by their first byte (`xlogrecord.h`). The last two announce that data.
+    private static final Map<Integer, Integer> DATA_HEADERS =
+            Map.of(252, 5, 253, 3, 254, 5, 255, 2);
+
+    private static final int MAIN_DATA = 254;
+    private static final Instant POSTGRES_EPOCH = Instant.parse("2000-01-01T00:00:00Z");
+
+    /// The first bytes after the header, which include the time of a commit.
+    private final ByteBuffer body = ByteBuffer.allocate(64).order(ByteOrder.nativeOrder());
 
     private final WalPages pages;
     private final ByteBuffer header = ByteBuffer.allocate(HEADER).order(ByteOrder.nativeOrder());
@@ -66,6 +84,20 @@ final class WalCursor {
     boolean isCommit() {
         return header.get(RESOURCE_MANAGER) == TRANSACTION
                 && COMMITS.contains(header.get(INFO) & 0x70);
+    }
+
+    /// The time in the record for which [#isCommit] is true; [Instant#MAX] if its layout is unknown.
+    Instant commitTime() {
+        int offset = 0;
+        int id = 0;
+        while (id < MAIN_DATA && offset < body.position()) {
+            id = Byte.toUnsignedInt(body.get(offset));
+            offset += DATA_HEADERS.getOrDefault(id, body.capacity());
+        }
+        offset += (header.get(INFO) & 0x70) == PREPARE ? PREPARED_AT : 0;
+        return offset + Long.BYTES > body.position()
+                ? Instant.MAX
+                : POSTGRES_EPOCH.plus(body.getLong(offset), ChronoUnit.MICROS);
     }
 
     /// Reads the next record.
@@ -126,10 +158,15 @@ final class WalCursor {
         }
         CRC32C checksum = new CRC32C();
         header.clear();
+        body.clear();
         while (true) {
             int length = (int) Math.min(remaining, pages.pageSize() - offset);
             int ofHeader = Math.min(length, header.remaining());
             header.put(page.bytes().array(), offset, ofHeader);
+            body.put(
+                    page.bytes().array(),
+                    offset + ofHeader,
+                    Math.min(length - ofHeader, body.remaining()));
             checksum.update(page.bytes().array(), offset + ofHeader, length - ofHeader);
             remaining -= length;
             if (remaining == 0) {

@@ -2,6 +2,7 @@ package org.pgwatchdog.database.wal;
 
 import java.io.IOException;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
@@ -72,8 +73,12 @@ public record WalInspection(WalFiles files, String name) implements WalContents 
     }
 
     @Override
-    public boolean mayHaveCommit(long from, WalPosition to) throws IOException {
-        return limited(() -> !reaches(from, to, record -> !record.isCommit()));
+    public boolean mayHaveCommit(long from, WalPosition to, Instant since) throws IOException {
+        return limited(() ->
+                !reaches(
+                        from,
+                        to,
+                        record -> !record.isCommit() || record.commitTime().isBefore(since)));
     }
 
     /// Whether all records between the two positions are valid and satisfy the condition.

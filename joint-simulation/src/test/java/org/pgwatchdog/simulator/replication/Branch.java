@@ -38,6 +38,9 @@ final class Branch {
     /// Whether an operator began it by mistake, beside the cluster's primary.
     boolean stray;
 
+    /// When its last commit was written.
+    long writtenAt;
+
     /// The first timeline.
     Branch() {
         number = 1;

@@ -3,6 +3,7 @@ package org.pgwatchdog.simulator.replication;
 import static org.pgwatchdog.simulator.replication.Branch.RECORD_BYTES;
 
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -89,9 +90,10 @@ record SimFiles(SimPostgres server) implements ServerFiles, WalContents, Timelin
     }
 
     @Override
-    public boolean mayHaveCommit(long from, WalPosition to) {
-        return LongStream.rangeClosed(from / RECORD_BYTES + 1, to.offset() / RECORD_BYTES)
-                .anyMatch(server.branch::isCommit);
+    public boolean mayHaveCommit(long from, WalPosition to, Instant since) {
+        return !Instant.ofEpochMilli(server.branch.writtenAt).isBefore(since)
+                && LongStream.rangeClosed(from / RECORD_BYTES + 1, to.offset() / RECORD_BYTES)
+                        .anyMatch(server.branch::isCommit);
     }
 
     @Override

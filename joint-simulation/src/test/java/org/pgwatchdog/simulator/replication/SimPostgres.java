@@ -308,6 +308,7 @@ final class SimPostgres {
 
     /// Appends commit records to the WAL of a primary.
     void write(long commits) {
+        branch.writtenAt = commits > 0 ? world.now() : branch.writtenAt;
         end += commits;
         replayed = end;
     }
