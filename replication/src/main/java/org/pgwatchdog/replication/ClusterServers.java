@@ -26,6 +26,7 @@ import org.pgwatchdog.replication.epoch.Terms;
 import org.pgwatchdog.replication.member.Acceptors;
 import org.pgwatchdog.replication.member.MemberNode;
 import org.pgwatchdog.replication.member.RecordStore;
+import org.pgwatchdog.replication.membership.Member;
 import org.pgwatchdog.replication.membership.Members;
 import org.pgwatchdog.replication.observation.CommitProbe;
 import org.pgwatchdog.replication.planned.HostShutdown;
@@ -265,7 +266,11 @@ final class ClusterServers implements AutoCloseable {
     Forecast forecast(Collection<Report> reports, boolean hostLost) {
         Forecast forecast =
                 Rehearsal.forecast(
-                        names(), limits(), cluster.view(), reports, records.localForOlderReports());
+                        names(),
+                        limits(),
+                        cluster.view(),
+                        reports.stream().filter(one -> takesPart(one.backend())).toList(),
+                        records.localForOlderReports());
         if (cluster.isInMaintenance()) {
             return forecast.blockedBy(MaintenanceMode.OBSTACLE);
         }
@@ -571,7 +576,17 @@ final class ClusterServers implements AutoCloseable {
         return post(Order.of(Order.Kind.LOOK, backend));
     }
 
-    /// Asks all at the same time.
+    /// Whether this backend is at a site that is not active.
+    boolean isRemote(int backend) {
+        return roster.members().is(backend, Member.Stage.REMOTE);
+    }
+
+    /// No failover waits for another site, unless the record still names a server there.
+    private boolean takesPart(int backend) {
+        return !isRemote(backend) || records.known().reliesOn(backend);
+    }
+
+    /// Asks all servers that take part in a failover at the same time.
     SortedMap<Integer, Report> lookAtAll() {
         return lookAtAll(_ -> false, Duration.ZERO);
     }
@@ -581,7 +596,10 @@ final class ClusterServers implements AutoCloseable {
     /// @param grace how much longer than for the others it waits for those
     SortedMap<Integer, Report> lookAtAll(IntPredicate doubtful, Duration grace) {
         Map<Integer, CompletableFuture<Reply>> replies =
-                postAll(Order.Kind.LOOK, direct.keySet(), -1);
+                postAll(
+                        Order.Kind.LOOK,
+                        direct.keySet().stream().filter(this::takesPart).toList(),
+                        -1);
         replies.forEach((id, reply) -> {
             if (!doubtful.test(id)) {
                 reply.join();

@@ -45,6 +45,9 @@ final class Failover {
     /// How long the leader waits for the reply of a node that answers no beacon.
     private static final Duration SILENCE = Duration.ofSeconds(2);
 
+    /// How many timeline IDs are left for failovers that a lost site may have made by itself.
+    private static final int TIMELINES_OF_LOST_SITE = 10;
+
     private final ClusterServers databases;
     private final Cluster cluster;
     private final FailoverTurns turns;
@@ -316,8 +319,11 @@ final class Failover {
         Report successor = WalEnd.replayable(Objects.requireNonNull(reports.get(backend)));
         long highest =
                 Math.max(
-                        databases.highestTimelineBesides(backend),
-                        record.base().highestTimelineBesides(backend));
+                                databases.highestTimelineBesides(backend),
+                                record.base().highestTimelineBesides(backend))
+                        + (databases.isRemote(record.base().primary())
+                                ? TIMELINES_OF_LOST_SITE
+                                : 0);
         Choice choice =
                 new Choice(
                         record,
@@ -390,6 +396,11 @@ final class Failover {
     private boolean store(Choice choice) {
         if (record.base().isInUse() && cluster.hasLostLease()) {
             // The next leader may have read the record already, and would not learn of this choice.
+            return false;
+        }
+        if (record.members().yieldingSite().isPresent()
+                && !cluster.memberNode().orElseThrow().leadsIn(generation)) {
+            // The former voters could still elect a leader by themselves.
             return false;
         }
         FullRecord next = choice.record(names);

@@ -12,6 +12,7 @@ import org.pgwatchdog.command.time.TimeLimit;
 import org.pgwatchdog.command.time.Waits;
 import org.pgwatchdog.replication.epoch.FullRecord;
 import org.pgwatchdog.replication.membership.ForcedLoss;
+import org.pgwatchdog.replication.membership.Member;
 import org.pgwatchdog.replication.membership.Members;
 import org.pgwatchdog.replication.rules.ClusterRecord;
 import org.pgwatchdog.replication.rules.Report;
@@ -59,8 +60,12 @@ record ForcedQuorum(
             throw StepFailure.of(
                     "this command needs a cluster that has run with replication_synchronous, and with this release on all nodes");
         }
+        if (kept.stream().filter(members::has).map(members::siteOf).distinct().count() > 1) {
+            throw StepFailure.of("the hosts that are kept must be at one site");
+        }
         return !members.recoveries().isEmpty()
-                && Set.copyOf(kept).equals(Set.copyOf(members.ids(_ -> true)));
+                && Set.copyOf(kept)
+                        .equals(Set.copyOf(members.ids(one -> !one.is(Member.Stage.REMOTE))));
     }
 
     void run(List<Integer> kept) throws StepFailure {
@@ -68,6 +73,7 @@ record ForcedQuorum(
             awaitExpiry(kept);
             store(kept);
         }
+        exchange.node().confirmSite();
         exchange.keepUp();
         if (!Waits.until(ELECTION, PAUSE, () -> cluster.view().inTouch())) {
             throw StepFailure.of(
@@ -84,6 +90,7 @@ record ForcedQuorum(
                     PAUSE,
                     () ->
                             databases.lookAtAll().values().stream()
+                                    .filter(one -> kept.contains(one.backend()))
                                     .allMatch(ForcedQuorum::isComparable))) {
                 throw StepFailure.of(
                         "PostgreSQL is not ready on all remaining hosts; repeat the command, or run: pgwatchdog database promote --force");
@@ -118,8 +125,12 @@ record ForcedQuorum(
             throw StepFailure.of(
                     "a majority of the members answers, so the quorum need not be forced");
         }
+        Members members = exchange.members();
         for (int id : answering) {
-            if (!kept.contains(id)) {
+            boolean staysRemote =
+                    databases.isRemote(id)
+                            && !members.siteOf(id).equals(members.siteOf(exchange.node().id()));
+            if (!kept.contains(id) && !staysRemote) {
                 throw StepFailure.of("node " + id + " is running; either keep it, or stop it");
             }
         }
@@ -174,6 +185,6 @@ record ForcedQuorum(
                         base.bound(),
                         base.forked());
         return current.with(unprotected, current.promotions())
-                .withMembers(latest.forcedTo(kept, recovery));
+                .withMembers(latest.forcedTo(kept, recovery, exchange.node().wallClock()));
     }
 }

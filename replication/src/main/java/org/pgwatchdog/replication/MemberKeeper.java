@@ -1,6 +1,7 @@
 package org.pgwatchdog.replication;
 
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeSet;
@@ -16,8 +17,11 @@ import org.pgwatchdog.replication.member.MemberNode;
 import org.pgwatchdog.replication.membership.Member;
 import org.pgwatchdog.replication.membership.Member.Stage;
 import org.pgwatchdog.replication.membership.Members;
+import org.pgwatchdog.replication.membership.MembersText;
+import org.pgwatchdog.replication.membership.SiteState;
 import org.pgwatchdog.replication.rules.ClusterRecord;
 import org.pgwatchdog.replication.rules.ClusterView;
+import org.pgwatchdog.replication.rules.Details;
 import org.pgwatchdog.replication.rules.Report;
 import org.pgwatchdog.replication.rules.SynchronousMode;
 import org.pgwatchdog.replication.step.StepFailure;
@@ -40,6 +44,8 @@ final class MemberKeeper implements MemberChanges {
     private final Cluster cluster;
     private final MemberExchange exchange;
     private final MemberNode node;
+    private final SiteSwitchover siteSwitchover;
+    private final SiteSurvey survey;
     private final Function<Order, Reply> orders;
     private volatile TimeLimit untilSwitchover = new TimeLimit(Duration.ZERO);
 
@@ -54,6 +60,8 @@ final class MemberKeeper implements MemberChanges {
         this.exchange = exchange;
         this.node = exchange.node();
         this.orders = orders;
+        this.siteSwitchover = new SiteSwitchover(databases, cluster, exchange);
+        this.survey = new SiteSurvey(databases, cluster);
     }
 
     @Override
@@ -66,6 +74,9 @@ final class MemberKeeper implements MemberChanges {
     public void consult() {
         confirmOwnCopy();
         var _ = exchange.askAll();
+        if (node.awaitsOtherSite() && isAcceptedByOtherSites()) {
+            node.confirmSite();
+        }
     }
 
     @Override
@@ -79,21 +90,28 @@ final class MemberKeeper implements MemberChanges {
     }
 
     @Override
-    public Member add(String host, int port, IntFunction<String> name) throws StepFailure {
+    public Member add(String host, int port, IntFunction<String> name, String site)
+            throws StepFailure {
+        require(
+                site.isEmpty() || MembersText.isValidSite(site),
+                "the name of a site has up to 32 lower-case letters, digits, hyphens and underscores");
         Members members = awaitTurn();
+        String place = site.isEmpty() ? members.activeSite() : site;
         Member known =
                 members.all().stream()
                         .filter(one -> one.host().equalsIgnoreCase(host) && one.port() == port)
                         .findFirst()
                         .orElse(null);
         if (known != null) {
-            require(known.is(Stage.JOINING), host + " is already a member; remove it first");
+            require(
+                    (known.is(Stage.JOINING) || known.is(Stage.REMOTE)) && known.isAt(place),
+                    host + " is already a member; remove it first");
             return known;
         }
         require(
                 members.nextId() < Members.IDS,
                 "the cluster has used all " + Members.IDS + " node numbers");
-        Members next = members.adding(host, port, name.apply(members.nextId()));
+        Members next = members.adding(host, port, name.apply(members.nextId()), place);
         request(members, next);
         return next.all().getLast();
     }
@@ -104,7 +122,7 @@ final class MemberKeeper implements MemberChanges {
         Member member =
                 members.find(id)
                         .orElseThrow(() -> StepFailure.of("node " + id + " is not a member"));
-        if (member.is(Stage.JOINING)) {
+        if (member.is(Stage.JOINING) || member.is(Stage.REMOTE)) {
             request(members, members.dropping(id));
         } else if (member.is(Stage.ACTIVE)) {
             Members next = members.moving(List.of(id), Stage.DRAINING);
@@ -121,6 +139,75 @@ final class MemberKeeper implements MemberChanges {
                     "too few of the remaining members are running; start them, or remove the failed ones first");
             request(members, next);
         }
+    }
+
+    @Override
+    public List<SiteState> sites() {
+        return survey.states();
+    }
+
+    @Override
+    public void switchTo(String site) throws StepFailure {
+        Members known = exchange.members();
+        require(
+                known.sites().contains(site),
+                "there is no such site; the sites are " + String.join(", ", known.sites()));
+        if (known.yieldingSite().isPresent()) {
+            siteSwitchover.request(known, site);
+            return;
+        }
+        if (site.equals(known.activeSite())) {
+            var _ = exchange.askAll();
+            if (exchange.members().voters().contains(node.id())) {
+                node.confirmSite();
+            }
+            return;
+        }
+        Members members = awaitTurn();
+        require(!site.equals(members.activeSite()), "site " + site + " has just become active");
+        require(members.isComplete(), "a host is still joining or leaving the cluster");
+        int primary = cluster.view().primary();
+        List<Integer> present = present();
+        List<Integer> ready =
+                members.ids(one ->
+                        one.isAt(site)
+                                && present.contains(one.id())
+                                && hasCaughtUp(one.id(), primary));
+        require(
+                members.isMajorityAt(site, ready),
+                "too few hosts at site "
+                        + site
+                        + " have caught up with the primary; see pgwatchdog status");
+        require(
+                ready.stream()
+                        .anyMatch(id ->
+                                databases.roster().current().configured().isEligible(id)
+                                        && !databases.records().local().detached().contains(id)),
+                "no server at site " + site + " may be promoted");
+        request(members, members.switchingTo(site));
+    }
+
+    /// While this host was down, an operator may have activated another site. Either that site or a leader that has kept running excludes that.
+    private void reviewSiteWait() {
+        if ((exchange.members().sites().size() > 1 || node.awaitsOtherSite())
+                && (cluster.view().inTouch() || isAcceptedByOtherSites())) {
+            node.confirmSite();
+        }
+    }
+
+    private boolean isAcceptedByOtherSites() {
+        Members members = exchange.members();
+        List<Integer> agreeing =
+                members.ids(one -> exchange.isCurrent(one.id()) || one.lostAt() > 0);
+        return members.sites().stream()
+                .allMatch(site ->
+                        site.equals(members.siteOf(node.id()))
+                                || members.isMajorityAt(site, agreeing));
+    }
+
+    /// Whether a change should be continued without the usual pause.
+    boolean isUrgent() {
+        return exchange.members().yieldingSite().isPresent() && cluster.view().inTouch();
     }
 
     private Members awaitTurn() throws StepFailure {
@@ -163,7 +250,12 @@ final class MemberKeeper implements MemberChanges {
                         () -> {
                             exchange.keepUp();
                             confirmOwnCopy();
+                            reviewSiteWait();
                         });
+        if (exchange.members().sites().size() > 1) {
+            boolean _ = Task.tryRun("site-switchover", 1, siteSwitchover::check);
+            boolean _ = Task.tryRun("site-survey", 1, survey::take);
+        }
         if (cluster.leads() && exchange.members().isStored()) {
             boolean _ = Task.tryRun("members-change", 1, this::proceed);
         }
@@ -183,11 +275,22 @@ final class MemberKeeper implements MemberChanges {
         }
         ClusterView view = cluster.view();
         for (int id : new TreeSet<>(view.attached())) {
-            if (!members.has(id) && id != view.primary()) {
+            if ((!members.has(id) || members.is(id, Stage.REMOTE)) && id != view.primary()) {
                 Optional<String> _ = cluster.setAttached(id, false);
             }
         }
-        if (!members.isComplete()) {
+        if (members.yieldingSite().isPresent()) {
+            moveToOtherSite(members, view);
+        } else if (members.isComplete()) {
+            List<Integer> back =
+                    members.ids(one ->
+                            one.lostAt() > 0
+                                    && node.isConnected(one.id())
+                                    && hasCaughtUp(one.id(), view.primary()));
+            if (!back.isEmpty()) {
+                boolean _ = store(members, members.returned(back));
+            }
+        } else {
             List<Integer> present = present();
             // Even an unconfirmed write could make later ones depend on members that are absent.
             nextStages(members, view.primary())
@@ -253,6 +356,47 @@ final class MemberKeeper implements MemberChanges {
                         });
     }
 
+    /// The switchover has its own thread, because it goes on waiting for the former primary after the voters have changed.
+    private void moveToOtherSite(Members members, ClusterView view) {
+        if (members.is(view.primary(), Stage.YIELDING) && untilSwitchover.spent()) {
+            boolean _ =
+                    Task.tryRun(
+                            "site-primary",
+                            1,
+                            () ->
+                                    successorOf(view.primary(), members)
+                                            .ifPresent(id -> switchOver(view.primary(), id)));
+        }
+    }
+
+    /// The leader's own server comes first among equals, so that the virtual IP need not move again. The switchover waits for its attachment.
+    private Optional<Integer> successorOf(int primary, Members members) {
+        return members.voters().stream()
+                .filter(id ->
+                        node.isConnected(id)
+                                && !databases.records().local().detached().contains(id))
+                .sorted(
+                        Comparator.comparingInt(databases.limits()::rankOf)
+                                .thenComparing(databases::isHere)
+                                .reversed())
+                .map(databases::look)
+                .filter(one ->
+                        one.streamsFrom(primary)
+                                && one.trouble().isNone()
+                                && !one.has(Details.Flag.NEVER_PROMOTED))
+                .map(Report::backend)
+                .findFirst();
+    }
+
+    private void switchOver(int primary, int successor) {
+        Reply reply = orders.apply(Order.of(Order.Kind.SWITCH_OVER, primary, successor));
+        if (!reply.succeeded()) {
+            untilSwitchover = new TimeLimit(SWITCHOVER_AGAIN);
+            cluster.tell(
+                    true, "the primary has not moved to the other site yet: " + reply.failure());
+        }
+    }
+
     private void movePrimary(Members members, int primary) {
         if (members.find(primary).filter(one -> one.is(Stage.DRAINING)).isPresent()
                 && untilSwitchover.spent()) {
@@ -272,7 +416,9 @@ final class MemberKeeper implements MemberChanges {
     /// The members and the synchronous standbys are in one record, so no member can leave while commits depend on it.
     private boolean store(Members from, Members next) {
         List<Integer> leaving =
-                from.voters().stream().filter(id -> !next.voters().contains(id)).toList();
+                from.voters().stream()
+                        .filter(id -> !next.voters().contains(id) && !next.is(id, Stage.YIELDING))
+                        .toList();
         FullRecord stored =
                 databases
                         .records()

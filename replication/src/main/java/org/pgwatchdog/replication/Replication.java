@@ -248,6 +248,7 @@ public final class Replication implements AutoCloseable {
     /// @param old the primary that the cluster gives up
     /// @param successor the standby that an operator has chosen; negative if the best one is to be promoted
     public Reply failOver(int old, int successor) {
+
         Failover failover = failover(old, successor, false, false);
         boolean planned = switching.get() && old != switchedTo;
         Reply reply = run(planned ? failover.planned() : failover.inAHurry(), old, FAILOVER);
@@ -448,7 +449,10 @@ public final class Replication implements AutoCloseable {
         if (!isVacant(view)) {
             states = List.of();
             filling = null;
-            pause = view.inTouch() ? WATCH : WATCH_CLOSELY;
+            pause =
+                    view.inTouch() && members.filter(MemberKeeper::isUrgent).isEmpty()
+                            ? WATCH
+                            : WATCH_CLOSELY;
         } else if (hasSettled(view) && isStillOpen(view)) {
             fillVacancy(view);
         } else {
@@ -620,7 +624,10 @@ public final class Replication implements AutoCloseable {
                 filling == null
                         && lost < 0
                         && databases.plan().backends().stream()
-                                .allMatch(id -> view.isAttached(id) || isMissing(id));
+                                .allMatch(id ->
+                                        view.isAttached(id)
+                                                || isMissing(id)
+                                                || databases.isRemote(id));
         Reply reply = run(hurries ? failover.inAHurry() : failover, lost, WATCH);
         if (failover.isOvertaken()) {
             filling = null;

@@ -14,12 +14,28 @@ final class Roster {
     private volatile Version current;
 
     /// The settings that follow from one generation of the members.
-    record Version(Members members, ReplicationPlan plan, FailoverLimits limits) {
-        /// The limits for the choice of the synchronous standbys, which excludes the members that are leaving.
-        FailoverLimits limitsForCommits() {
-            Map<Integer, Integer> ranks = new TreeMap<>(limits.ranks());
-            members.ids(one -> !one.isEligible()).forEach(id -> ranks.put(id, 0));
-            return with(limits, ranks, limits.confirmations());
+    ///
+    /// @param configured the limits in this host's files
+    /// @param keepsConfirmations whether the number of confirming standbys is the configured one
+    record Version(
+            Members members,
+            ReplicationPlan plan,
+            FailoverLimits limits,
+            FailoverLimits configured,
+            boolean keepsConfirmations) {
+        /// The limits for the choice of this server's synchronous standbys, which excludes other sites and the members that are leaving.
+        FailoverLimits limitsForCommitsOf(int backend) {
+            List<Integer> near =
+                    members.ids(
+                            one -> one.confirmsAtItsSite() && one.isAt(members.siteOf(backend)));
+            Map<Integer, Integer> ranks = new TreeMap<>(configured.ranks());
+            members.ids(one -> !near.contains(one.id())).forEach(id -> ranks.put(id, 0));
+            return with(
+                    limits,
+                    ranks,
+                    keepsConfirmations
+                            ? configured.confirmations()
+                            : Members.usualConfirmations(near.size()));
         }
     }
 
@@ -34,7 +50,7 @@ final class Roster {
                                         one.name(),
                                         Member.Stage.ACTIVE))
                         .toList();
-        this.configured = new Version(Members.configured(hosts), plan, limits);
+        this.configured = new Version(Members.configured(hosts), plan, limits, limits, true);
         this.current = configured;
     }
 
@@ -56,7 +72,13 @@ final class Roster {
 
     /// @param keepsConfirmations whether the operator has chosen the number of confirming standbys
     void use(Members members, boolean keepsConfirmations) {
-        current = new Version(members, planOf(members), limitsOf(members, keepsConfirmations));
+        current =
+                new Version(
+                        members,
+                        planOf(members),
+                        limitsOf(members, keepsConfirmations),
+                        configured.limits(),
+                        keepsConfirmations);
     }
 
     private ReplicationPlan planOf(Members members) {
@@ -89,7 +111,7 @@ final class Roster {
 
     /// A draining member comes last, but it can be the only one that has all commits.
     private static int rankOf(Member member, int configured) {
-        if (member.is(Member.Stage.DRAINING)) {
+        if (member.is(Member.Stage.DRAINING) || member.is(Member.Stage.YIELDING)) {
             return Math.min(configured, 1);
         }
         return member.isEligible() && configured > 0 ? configured + 1 : 0;

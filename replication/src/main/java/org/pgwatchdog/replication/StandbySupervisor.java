@@ -184,6 +184,7 @@ final class StandbySupervisor implements AutoCloseable {
                 databases.limits().isEligible(backend)
                         ? report.details()
                         : report.details().with(Flag.NEVER_PROMOTED);
+        details = databases.isRemote(backend) ? details.with(Flag.REMOTE) : details;
         boolean unfenced = cluster.isInMaintenance() && database.local().isPresent();
         return report.with(unfenced ? details.with(Flag.MAINTENANCE) : details);
     }
@@ -277,7 +278,8 @@ final class StandbySupervisor implements AutoCloseable {
     /// A former primary whose host is alive archives its own WAL, and two hosts should not store the same file at once.
     private boolean isAnyHostLost() {
         return databases.plan().backends().stream()
-                .anyMatch(id -> id != backend && !cluster.isHostAlive(id));
+                .anyMatch(
+                        id -> id != backend && !cluster.isHostAlive(id) && !databases.isRemote(id));
     }
 
     /// The record is read from a majority only before an attachment. An outdated local copy merely delays it until the copy is repaired.

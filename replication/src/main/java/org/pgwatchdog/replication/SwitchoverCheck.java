@@ -166,7 +166,13 @@ record SwitchoverCheck(ClusterServers databases, Cluster cluster, Order request)
         Map<Integer, String> names = databases.names();
         return !record.isInUse()
                 || !record.forked().isEmpty()
-                || SynchronousSet.standbySetting(successor.backend(), databases.limits(), names)
+                || SynchronousSet.standbySetting(
+                                successor.backend(),
+                                databases
+                                        .roster()
+                                        .current()
+                                        .limitsForCommitsOf(successor.backend()),
+                                names)
                         .isEmpty()
                 || !record.promoting(successor, names).standbys().isEmpty();
     }

@@ -171,7 +171,7 @@ final class SynchronousKeeper implements AutoCloseable {
             var next =
                     new SynchronousSet(
                             backend,
-                            roster.limitsForCommits(),
+                            roster.limitsForCommitsOf(backend),
                             roster.plan().names(),
                             Polling.since(started),
                             own.get());
@@ -344,7 +344,7 @@ final class SynchronousKeeper implements AutoCloseable {
         Roster.Version roster = databases.roster().current();
         String setting =
                 SynchronousSet.standbySetting(
-                        backend, roster.limitsForCommits(), roster.plan().names());
+                        backend, roster.limitsForCommitsOf(backend), roster.plan().names());
         Report own = database.lastReport();
         boolean follows =
                 view.primary() >= 0

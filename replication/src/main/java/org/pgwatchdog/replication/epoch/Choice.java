@@ -58,7 +58,7 @@ public record Choice(
     private Map<Integer, String> ofVoters(Map<Integer, String> names) {
         Map<Integer, String> result = new TreeMap<>(names);
         if (before.members().isStored()) {
-            result.keySet().retainAll(before.members().voters());
+            result.keySet().retainAll(before.members().votersBeside(successor.backend()));
         }
         return result;
     }

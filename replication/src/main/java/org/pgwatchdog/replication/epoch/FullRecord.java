@@ -1,12 +1,14 @@
 package org.pgwatchdog.replication.epoch;
 
 import java.util.Collections;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.pgwatchdog.database.WalPosition;
+import org.pgwatchdog.replication.membership.Member;
 import org.pgwatchdog.replication.membership.Members;
 import org.pgwatchdog.replication.report.WalEnd;
 import org.pgwatchdog.replication.rules.ClusterRecord;
@@ -53,9 +55,35 @@ public record FullRecord(
 
     /// Whether that version gives no new role to a host that is leaving or has left. Its writer may not know of the change yet.
     public boolean admits(FullRecord next) {
-        return !members.isStored()
-                || Stream.concat(Stream.of(next.base.primary()), next.base.standbys().stream())
-                        .allMatch(id -> reliesOn(id) || members.voters().contains(id));
+        if (!members.isStored()) {
+            return true;
+        }
+        List<Integer> voters = members.votersBeside(next.base.primary());
+        return respectsSites(next)
+                && Stream.concat(Stream.of(next.base.primary()), next.base.standbys().stream())
+                        .allMatch(id -> reliesOn(id) || voters.contains(id));
+    }
+
+    /// The primary moves to another site only by a choice that is verified later, and never moves back during the same site switchover.
+    private boolean respectsSites(FullRecord next) {
+        int primary = next.base.primary();
+        if (primary == base.primary() && next.epoch().number() == epoch().number()) {
+            return true;
+        }
+        if (members.is(primary, Member.Stage.YIELDING)) {
+            return members.is(base.primary(), Member.Stage.YIELDING);
+        }
+        return !members.is(primary, Member.Stage.REMOTE)
+                && (members.yieldingSite().isEmpty() || next.epoch().awaitsVerificationOf(primary));
+    }
+
+    /// Whether a majority at this site may end the site switchover in its own favor, if this is the latest version that it has. This is
+    /// never true for both sites (docs/development/adr/0016-sites.md).
+    public boolean maySettleAt(String site) {
+        return members.yieldingSite().isPresent()
+                && members.siteOf(base.primary()).equals(site)
+                && (members.is(base.primary(), Member.Stage.YIELDING)
+                        || !epoch().awaitsVerificationOf(base.primary()));
     }
 
     public Epoch epoch() {

@@ -1,5 +1,6 @@
 package org.pgwatchdog.replication.member;
 
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -39,6 +40,23 @@ public record Acceptors(SortedMap<Integer, RecordMember> byId, Members installed
         List<FullCopy> copies = answers.values().stream().filter(this::isTrusted).toList();
         return FullCopy.latest(copies, copies.size())
                 .filter(latest -> isConclusive(answers, latest.record()));
+    }
+
+    /// The latest of these copies; empty unless they include a majority at this site, and have the installed members.
+    Optional<FullCopy> latestAt(String site, Map<Integer, FullCopy> answers) {
+        Map<Integer, FullCopy> trusted = new TreeMap<>(answers);
+        trusted.values().removeIf(copy -> !isTrusted(copy));
+        return FullCopy.latest(trusted.values(), trusted.size())
+                .filter(latest ->
+                        latest.record().members().equals(installed)
+                                && installed.isMajorityAt(site, trusted.keySet()));
+    }
+
+    /// Only these of the acceptors.
+    Acceptors only(Collection<Integer> ids) {
+        SortedMap<Integer, RecordMember> some = new TreeMap<>(byId);
+        some.keySet().retainAll(ids);
+        return new Acceptors(some, installed);
     }
 
     /// A blank copy may have been lost, and one from before a forced change may have been written by the lost hosts.

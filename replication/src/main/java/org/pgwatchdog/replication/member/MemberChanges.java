@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.function.IntFunction;
 import org.pgwatchdog.replication.membership.Member;
 import org.pgwatchdog.replication.membership.Members;
+import org.pgwatchdog.replication.membership.SiteState;
 import org.pgwatchdog.replication.step.StepFailure;
 
 /// The changes of a cluster's members. Thread-safe. Each call blocks, with a limit.
@@ -11,7 +12,15 @@ public interface MemberChanges {
     /// Has this leader add a host, which gets its vote when it has caught up. A repeated request returns the same member.
     ///
     /// @param name returns the `application_name` for a backend number
-    Member add(String host, int port, IntFunction<String> name) throws StepFailure;
+    /// @param site empty for the active site. A host at another site gets no vote
+    Member add(String host, int port, IntFunction<String> name, String site) throws StepFailure;
+
+    /// Has this leader begin a switchover to another site, which the cluster completes by itself. While one is in progress, has any node
+    /// finish or undo it in favor of its own site.
+    void switchTo(String site) throws StepFailure;
+
+    /// The state of each site; empty if there is only one. Returns at once.
+    List<SiteState> sites();
 
     /// Has this leader begin the removal of a member. Whichever node leads completes it.
     void remove(int id) throws StepFailure;

@@ -37,4 +37,13 @@ public interface MemberNode {
 
     /// Whether the operator has chosen how many standbys confirm each commit. Otherwise, that follows the number of members.
     boolean keepsConfirmations();
+
+    /// The time of this host in seconds since 1970, which is compared only with the times of commits.
+    long wallClock();
+
+    /// Whether this node must not lead, because another site may have been activated before its host booted.
+    boolean awaitsOtherSite();
+
+    /// Ends that wait, and prevents it until the next boot. Repeated calls return at once.
+    void confirmSite();
 }

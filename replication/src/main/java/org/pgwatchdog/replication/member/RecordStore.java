@@ -8,7 +8,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
@@ -25,6 +24,7 @@ import org.pgwatchdog.command.time.Waits;
 import org.pgwatchdog.replication.RecordMember;
 import org.pgwatchdog.replication.epoch.FullCopy;
 import org.pgwatchdog.replication.epoch.FullRecord;
+import org.pgwatchdog.replication.membership.Member;
 import org.pgwatchdog.replication.membership.Members;
 import org.pgwatchdog.replication.rules.ClusterRecord;
 import org.pgwatchdog.replication.rules.RecordCopy;
@@ -46,6 +46,9 @@ public final class RecordStore {
 
     /// The requests to one member that may be open at the same time; a further one fails at once.
     private static final int REQUESTS_MAX = 16;
+
+    /// The copies at a lost site must accept the versions of the recovered cluster, even if that site has continued to write its own.
+    private static final long ROUNDS_SKIPPED_BY_FORCE = 1_000_000_000;
 
     private static final int BACKOFF_MILLIS_MAX = 40;
     private static final Duration READ_AGAIN = Duration.ofMillis(100);
@@ -188,7 +191,7 @@ public final class RecordStore {
     }
 
     /// Repeats the request by which the latest record was written. For the member that is the same as a delayed message.
-    private static void repair(
+    private void repair(
             Acceptors members,
             Map<Integer, CompletableFuture<FullCopy>> replies,
             FullCopy request) {
@@ -197,6 +200,11 @@ public final class RecordStore {
                     var _ =
                             Objects.requireNonNull(replies.get(id))
                                     .thenAccept(copy -> {
+                                        // No write waits for the refusal of a distant member.
+                                        if (members.installed().is(id, Member.Stage.REMOTE)) {
+                                            highestRound.accumulateAndGet(
+                                                    copy.promised().round(), Math::max);
+                                        }
                                         if (!copy.after(request).equals(copy)) {
                                             var _ = send(member, id, request);
                                         }
@@ -255,16 +263,32 @@ public final class RecordStore {
 
     /// Changes the latest record that these members have, although they are no majority. All of them must answer.
     public FullRecord force(Collection<Integer> kept, UnaryOperator<FullRecord> change) {
-        Acceptors all = membership.get();
-        SortedMap<Integer, RecordMember> survivors = new TreeMap<>(all.byId());
-        survivors.keySet().retainAll(kept);
+        highestRound.set(
+                Math.max(highestRound.get(), localCopy.get().promised().round())
+                        + ROUNDS_SKIPPED_BY_FORCE);
         return write(
-                new Acceptors(survivors, all.installed()),
+                membership.get().only(kept),
                 local(),
                 some ->
                         FullCopy.latest(some.values(), kept.size())
                                 .filter(_ -> some.size() == kept.size()),
                 change);
+    }
+
+    /// Ends a site switchover with only the members at this site, if [FullRecord#maySettleAt] permits that. Otherwise, no version is proposed,
+    /// because it could replace one by which the other site has ended the switchover.
+    public boolean settleAt(String site) {
+        Acceptors all = membership.get();
+        Acceptors there = all.only(all.installed().ids(one -> one.isAt(site)));
+        return !write(
+                        there,
+                        local(),
+                        some ->
+                                there.latestAt(site, some)
+                                        .filter(copy -> copy.record().maySettleAt(site)),
+                        current -> current.withMembers(current.members().settledAt(site)))
+                .base()
+                .isUnknown();
     }
 
     /// @param latestOf chooses among the copies of those that have promised; empty if they are too few

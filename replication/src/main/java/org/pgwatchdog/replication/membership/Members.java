@@ -62,12 +62,13 @@ public record Members(long generation, int nextId, List<String> recoveries, List
     }
 
     public List<Integer> voters() {
-        return ids(one -> !one.is(Stage.JOINING) && !one.is(Stage.LOSING_VOTE));
+        return ids(one -> one.isEligible() || one.is(Stage.DRAINING));
     }
 
     /// The voters before the change that is in progress; the same as [#voters] if there is none.
     public List<Integer> formerVoters() {
-        return ids(one -> !one.is(Stage.JOINING) && !one.is(Stage.GAINING_VOTE));
+        return ids(one ->
+                !one.is(Stage.JOINING) && !one.is(Stage.GAINING_VOTE) && !one.is(Stage.REMOTE));
     }
 
     /// Whether the voters are changing, so that two majorities must agree.
@@ -77,7 +78,61 @@ public record Members(long generation, int nextId, List<String> recoveries, List
 
     /// Whether no member is joining or leaving.
     public boolean isComplete() {
-        return all.stream().allMatch(one -> one.is(Stage.ACTIVE));
+        return all.stream().allMatch(one -> one.is(Stage.ACTIVE) || one.is(Stage.REMOTE));
+    }
+
+    /// Whether this is the number of a member in that stage.
+    public boolean is(int id, Stage stage) {
+        return all.stream().anyMatch(one -> one.id() == id && one.is(stage));
+    }
+
+    /// The names of the sites, in the order of their first members.
+    public List<String> sites() {
+        return all.stream().map(Member::site).distinct().toList();
+    }
+
+    /// The site of a member; empty for any other number.
+    public String siteOf(int id) {
+        return find(id).map(Member::site).orElse("");
+    }
+
+    /// The site of the voters. During a site switchover, that is the site which takes over.
+    public String activeSite() {
+        return siteOf(voters().getFirst());
+    }
+
+    /// The site that hands over; empty unless a site switchover is in progress.
+    public Optional<String> yieldingSite() {
+        return all.stream().filter(one -> one.is(Stage.YIELDING)).map(Member::site).findFirst();
+    }
+
+    /// Whether these include more than half of the members at a site.
+    public boolean isMajorityAt(String site, Collection<Integer> ids) {
+        List<Integer> there = ids(one -> one.isAt(site));
+        return there.stream().filter(ids::contains).count() * 2 > there.size();
+    }
+
+    /// The members that the record may name together with this primary.
+    public List<Integer> votersBeside(int primary) {
+        return is(primary, Stage.YIELDING) ? formerVoters() : voters();
+    }
+
+    /// The next generation, which begins a switchover to this site.
+    public Members switchingTo(String site) {
+        return next(
+                all.stream()
+                        .map(one -> one.is(Stage.ACTIVE) ? one.in(Stage.YIELDING) : one)
+                        .map(one -> one.isAt(site) ? one.in(Stage.GAINING_VOTE) : one));
+    }
+
+    /// The next generation, which ends a site switchover in favor of either site.
+    public Members settledAt(String site) {
+        return next(all.stream().map(one -> one.in(one.isAt(site) ? Stage.ACTIVE : Stage.REMOTE)));
+    }
+
+    /// The next generation, in which these members of a lost site follow the primary again.
+    public Members returned(Collection<Integer> ids) {
+        return next(all.stream().map(one -> ids.contains(one.id()) ? one.withLostAt(0) : one));
     }
 
     /// Whether these members can decide for the cluster.
@@ -105,8 +160,16 @@ public record Members(long generation, int nextId, List<String> recoveries, List
     }
 
     /// The next generation, with a new member that has the number [#nextId].
-    public Members adding(String host, int port, String name) {
-        var joining = new Member(nextId, host, port, name, Stage.JOINING);
+    public Members adding(String host, int port, String name, String site) {
+        var joining =
+                new Member(
+                        nextId,
+                        host,
+                        port,
+                        name,
+                        site.equals(activeSite()) ? Stage.JOINING : Stage.REMOTE,
+                        site,
+                        0);
         return new Members(
                 generation + 1,
                 nextId + 1,
@@ -132,15 +195,28 @@ public record Members(long generation, int nextId, List<String> recoveries, List
                         .map(one -> one.is(Stage.GAINING_VOTE) ? one.in(Stage.ACTIVE) : one));
     }
 
-    /// The members after an operator has declared all others lost.
-    public Members forcedTo(Collection<Integer> kept, String recovery) {
+    /// The members after an operator has declared all others lost. Those at other sites remain members, without a vote.
+    ///
+    /// @param kept members of one site
+    /// @param now the time in seconds since 1970
+    public Members forcedTo(List<Integer> kept, String recovery, long now) {
+        String site =
+                all.stream()
+                        .filter(one -> kept.contains(one.id()))
+                        .map(Member::site)
+                        .findFirst()
+                        .orElseThrow();
         return new Members(
                 generation + SKIPPED_BY_FORCE,
                 nextId,
                 Stream.concat(recoveries.stream(), Stream.of(recovery)).toList(),
                 all.stream()
-                        .filter(one -> kept.contains(one.id()))
-                        .map(one -> one.in(Stage.ACTIVE))
+                        .filter(one -> kept.contains(one.id()) || !one.isAt(site))
+                        .map(one ->
+                                kept.contains(one.id())
+                                        ? one.in(Stage.ACTIVE).withLostAt(0)
+                                        : one.in(Stage.REMOTE)
+                                                .withLostAt(one.lostAt() > 0 ? one.lostAt() : now))
                         .toList());
     }
 

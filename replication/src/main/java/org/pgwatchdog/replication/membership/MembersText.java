@@ -15,7 +15,9 @@ public final class MembersText {
     private static final Pattern HEAD =
             Pattern.compile("([1-9][0-9]{0,8}),([0-9]{1,3}),([0-9a-f-]*),(.+)");
     private static final Pattern MEMBER =
-            Pattern.compile("([0-9]{1,3})-([JGADL])-([0-9]{1,5})-([0-9a-f]+)-([0-9a-f]+)");
+            Pattern.compile(
+                    "([0-9]{1,3})-([JGADLRY])-([0-9]{1,5})-([0-9a-f]+)-([0-9a-f]+)(?:-([0-9a-f]+)-([0-9]{1,12}))?");
+    private static final Pattern SITE = Pattern.compile("[a-z0-9][a-z0-9_-]{0,31}");
 
     /// The names are written into configuration files, in which these characters have a meaning.
     private static final Pattern NAME = Pattern.compile("[^\\p{Cc}'\\\\]{1,253}");
@@ -32,13 +34,22 @@ public final class MembersText {
                     Member.Stage.DRAINING,
                     "D",
                     Member.Stage.LOSING_VOTE,
-                    "L");
+                    "L",
+                    Member.Stage.REMOTE,
+                    "R",
+                    Member.Stage.YIELDING,
+                    "Y");
 
     private MembersText() {}
 
     /// Whether a member can have this host name or `application_name`.
     public static boolean isValidName(String name) {
         return NAME.matcher(name).matches();
+    }
+
+    /// Whether a site can have this name.
+    public static boolean isValidSite(String name) {
+        return SITE.matcher(name).matches();
     }
 
     public static String format(Members members) {
@@ -60,7 +71,10 @@ public final class MembersText {
                 + "-"
                 + encoded(one.host())
                 + "-"
-                + encoded(one.name());
+                + encoded(one.name())
+                + (one.isAt(Member.FIRST_SITE) && one.lostAt() == 0
+                        ? ""
+                        : "-" + encoded(one.site()) + "-" + one.lostAt());
     }
 
     /// Reads the result of [#format].
@@ -99,7 +113,11 @@ public final class MembersText {
                 decoded(member.group(4)),
                 Integer.parseInt(member.group(3)),
                 decoded(member.group(5)),
-                stage);
+                stage,
+                member.group(6) == null
+                        ? Member.FIRST_SITE
+                        : matching(SITE, decoded(member.group(6))).group(),
+                member.group(7) == null ? 0 : Long.parseLong(member.group(7)));
     }
 
     private static Matcher matching(Pattern pattern, String text) {

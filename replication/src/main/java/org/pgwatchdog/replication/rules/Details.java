@@ -72,6 +72,9 @@ public record Details(
         MAINTENANCE,
         /// Its `backend_failover_priority` is 0, on its own node or on the node that has this report.
         NEVER_PROMOTED,
+
+        /// It is at a site that is not active.
+        REMOTE,
         /// The node that has this report has [Evidence] that promoting this standby would harm applications.
         NOT_READY,
         /// This standby has a `recovery_min_apply_delay`.

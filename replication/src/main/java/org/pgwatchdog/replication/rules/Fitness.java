@@ -42,6 +42,9 @@ public final class Fitness {
         if (standby.has(Flag.NODE_UNREACHABLE)) {
             return Optional.of(NO_NODE);
         }
+        if (standby.has(Flag.REMOTE)) {
+            return Optional.of("it is at another site; see pgwatchdog site switchover --help");
+        }
         // A primary that was restarted as a standby may be promoted again, whatever its priority.
         if (standby.has(Flag.NEVER_PROMOTED) && !standby.has(Flag.ISOLATED)) {
             return Optional.of("backend_failover_priority" + standby.backend() + " is 0");

@@ -164,6 +164,11 @@ public record Report(
         return has(Details.Flag.DELAYED) && has(Details.Flag.NEVER_PROMOTED);
     }
 
+    /// Whether this standby is healthy without being attached, because no Pgpool-II may use it.
+    public boolean staysDetached() {
+        return isDelayedStandby() || has(Details.Flag.REMOTE);
+    }
+
     /// Whether it has all WAL of that server, so that the other one can follow it without a rewind.
     public boolean hasAllOf(Report other) {
         return Lineage.of(this).contains(Lineage.of(other));

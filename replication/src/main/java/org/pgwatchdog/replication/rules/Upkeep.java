@@ -175,7 +175,7 @@ public final class Upkeep {
                 own.streamsFrom(view.primary())
                         && own.receiver().managed()
                         && view.isAttached(backend)
-                        && !own.isDelayedStandby()
+                        && !own.staysDetached()
                         && !needsRestart(own)
                         && !order.exists()
                         && cutOff.knowsPrimary();
@@ -293,7 +293,9 @@ public final class Upkeep {
             // This begins a failover, which finds the recorded primary.
             return Step.DETACH;
         }
-        if (means.local() && own.is(State.PRIMARY) && promotions.isIncomplete(own)) {
+        if (means.local()
+                && own.is(State.PRIMARY)
+                && (promotions.isIncomplete(own) || own.has(Flag.REMOTE))) {
             return Step.DEMOTE;
         }
         boolean isTwin = source.filter(it -> promotions.isTwin(own, it, history)).isPresent();
@@ -679,12 +681,12 @@ public final class Upkeep {
         if (!standby.streams()) {
             return Step.REST;
         }
-        if (view.isAttached(backend) || own.isDelayedStandby()) {
+        if (view.isAttached(backend) || own.staysDetached()) {
             order.end();
         }
         retries.reset();
         trouble = firstOf(own.trouble(), replayTrouble(own));
-        if (own.isDelayedStandby()) {
+        if (own.staysDetached()) {
             return detachOr(view, Step.REST);
         }
         return (order.exists() || attachment.isWanted(backend))

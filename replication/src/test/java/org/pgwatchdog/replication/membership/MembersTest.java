@@ -35,9 +35,9 @@ class MembersTest {
     void theRecordStoresAnyNameAndEveryStage() {
         for (Member.Stage stage : Member.Stage.values()) {
             Members members =
-                    THREE.forcedTo(List.of(0, 2), "a1")
-                            .forcedTo(List.of(2), "b2")
-                            .adding("pg-3.example.org", 5433, "Zürich, \"a\"=b")
+                    THREE.forcedTo(List.of(0, 2), "a1", 1)
+                            .forcedTo(List.of(2), "b2", 1)
+                            .adding("pg-3.example.org", 5433, "Zürich, \"a\"=b", Member.FIRST_SITE)
                             .moving(List.of(3), stage);
             FullCopy copy =
                     FullCopy.proposal(
@@ -66,15 +66,17 @@ class MembersTest {
     @Test
     void aNumberIsNeverGivenTwice() {
         Members again =
-                THREE.adding("pg3", 5432, "backend3").dropping(3).adding("pg3", 5432, "backend4");
+                THREE.adding("pg3", 5432, "backend3", Member.FIRST_SITE)
+                        .dropping(3)
+                        .adding("pg3", 5432, "backend4", Member.FIRST_SITE);
 
         assertThat(again.ids(_ -> true)).containsExactly(0, 1, 2, 4);
     }
 
     @Test
     void aForcedChangeReplacesLaterPlannedOnesButNotAnotherForcedOne() {
-        Members forced = THREE.forcedTo(List.of(0), "a1");
-        Members rival = THREE.forcedTo(List.of(1), "b2");
+        Members forced = THREE.forcedTo(List.of(0), "a1", 1);
+        Members rival = THREE.forcedTo(List.of(1), "b2", 1);
         var planned = new Members(forced.generation() + 1, 3, List.of(), THREE.all());
 
         assertThat(forced.supersedes(planned)).isTrue();
