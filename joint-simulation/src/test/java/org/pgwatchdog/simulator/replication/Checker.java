@@ -12,6 +12,7 @@ import org.pgwatchdog.replication.epoch.Epoch;
 import org.pgwatchdog.replication.epoch.FullCopy;
 import org.pgwatchdog.replication.epoch.FullRecord;
 import org.pgwatchdog.replication.epoch.Promotions;
+import org.pgwatchdog.replication.membership.Member;
 import org.pgwatchdog.replication.membership.Members;
 import org.pgwatchdog.replication.rules.ClusterRecord;
 import org.pgwatchdog.replication.rules.RecordCopy;
@@ -519,7 +520,8 @@ final class Checker {
             if (lastMembers.isStored()) {
                 world.cluster.cores.setVoters(lastMembers.voters().size());
             }
-            if (lastMembers.isStored() && !lastMembers.voters().containsAll(record.standbys())) {
+            if (lastMembers.isStored()
+                    && !lastMembers.votersBeside(record.primary()).containsAll(record.standbys())) {
                 throw new Complaint(RELIES_ON_A_FORMER_MEMBER, record.toString());
             }
         }
@@ -547,7 +549,11 @@ final class Checker {
     /// Commits must not wait for good, and a standby that streams must protect them.
     private Optional<String> lackOfProtection(int primary) {
         SimPostgres database = world.databases.get(primary);
-        boolean streams = world.databases.stream().anyMatch(one -> one.streamsFrom(primary));
+        boolean streams =
+                world.databases.stream()
+                        .anyMatch(one ->
+                                one.streamsFrom(primary)
+                                        && one.host.site.equals(database.host.site));
         // In the middle of a write, no version may be on a majority.
         ClusterRecord inEffect = storedRecord().orElse(lastRecord);
         boolean isProtected = inEffect.primary() == primary && !inEffect.standbys().isEmpty();
@@ -599,7 +605,10 @@ final class Checker {
         for (SimPostgres database : world.databases) {
             boolean serves =
                     database.streamsFrom(primary.id)
-                            && (world.cluster.isAttached(database.id) || isLeftOut(database.id));
+                            && (lastMembers.is(database.id, Member.Stage.REMOTE)
+                                    ? !world.cluster.isAttached(database.id)
+                                    : (world.cluster.isAttached(database.id)
+                                            || isLeftOut(database.id)));
             Trouble trouble =
                     database.host.daemon.map(daemon -> daemon.trouble).orElse(Trouble.NONE);
             if (database.id != primary.id

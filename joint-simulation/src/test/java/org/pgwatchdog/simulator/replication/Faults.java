@@ -362,6 +362,7 @@ final class Faults {
     }
 
     void powerOff(SimPostgres database) {
+        database.host.awaitsOtherSite = database.host.members.sites().size() > 1;
         SimHost host = database.host;
         outages[host.id]++;
         host.powered = false;

@@ -6,10 +6,12 @@ import java.util.Optional;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import org.pgwatchdog.core.model.WatchdogState;
+import org.pgwatchdog.replication.Order;
 import org.pgwatchdog.replication.member.MemberChanges;
 import org.pgwatchdog.replication.membership.Member;
 import org.pgwatchdog.replication.membership.Members;
 import org.pgwatchdog.replication.rules.ClusterRecord;
+import org.pgwatchdog.replication.rules.Trouble;
 import org.pgwatchdog.replication.step.StepFailure;
 
 /// A run in which an operator changes the members of a cluster that begins with three hosts. Times are milliseconds.
@@ -164,7 +166,8 @@ final class MemberRun {
                                         node.add(
                                                 Plan.nameOf(id),
                                                 5432,
-                                                number -> nameOf(id, number));
+                                                number -> nameOf(id, number),
+                                                world.hosts.get(id).site);
                                 Members members = node.exchange(Members.NONE);
                                 world.after(
                                         1000,
@@ -236,6 +239,32 @@ final class MemberRun {
         }
     }
 
+    /// Nor can it leave while its successors are kept for an operator, who then follows the advice of the status.
+    private void rebuildSuccessors() {
+        Members members = world.checker.lastMembers();
+        if (members.isComplete()) {
+            return;
+        }
+        for (int id : members.ids(Member::isEligible)) {
+            world.hosts
+                    .get(id)
+                    .daemon
+                    .filter(daemon -> daemon.trouble.code() == Trouble.Code.SECOND_PRIMARY)
+                    .ifPresent(daemon ->
+                            daemon.process.start(
+                                    "operator",
+                                    () ->
+                                            daemon.log(
+                                                    "OPERATOR copies: "
+                                                            + daemon.replication
+                                                                    .carryOut(
+                                                                            Order.of(
+                                                                                    Order.Kind.COPY,
+                                                                                    id))
+                                                                    .failure())));
+        }
+    }
+
     /// A survivor's daemon is killed at about the moment at which a first attempt writes the record.
     private void interruptForce(List<SimPostgres> kept) {
         world.checker.acceptsLossBeyond(kept);
@@ -271,6 +300,7 @@ final class MemberRun {
             }
             run.pass(3000);
             attachSuccessors();
+            rebuildSuccessors();
             if (ids().stream().anyMatch(id -> !world.hosts.get(id).installed)) {
                 add();
             }

@@ -2,6 +2,7 @@ package org.pgwatchdog.simulator.replication;
 
 import java.util.Optional;
 import org.pgwatchdog.replication.epoch.FullCopy;
+import org.pgwatchdog.replication.membership.Member;
 import org.pgwatchdog.replication.membership.Members;
 import org.pgwatchdog.replication.rules.ClusterRecord;
 import org.pgwatchdog.replication.rules.ClusterView;
@@ -19,6 +20,11 @@ final class SimHost {
 
     /// The members in its `state_dir`.
     Members members = Members.NONE;
+
+    String site = Member.FIRST_SITE;
+
+    /// Whether it has booted with several sites, and has not confirmed the active one since.
+    boolean awaitsOtherSite;
 
     long frozenUntil;
 

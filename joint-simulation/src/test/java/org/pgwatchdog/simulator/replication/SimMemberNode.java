@@ -30,7 +30,9 @@ record SimMemberNode(SimDaemon daemon) implements MemberNode {
                 () -> {
                     tellBridge(installed());
                     daemon.replication.members().orElseThrow().consult();
-                    core.offer(new Event.OutsideReported(true, "the other hosts have been asked"));
+                    core.offer(
+                            new Event.OutsideReported(
+                                    !awaitsOtherSite(), "the other hosts have been asked"));
                 });
     }
 
@@ -42,7 +44,8 @@ record SimMemberNode(SimDaemon daemon) implements MemberNode {
                     .bridge
                     .offer(
                             new BridgeEvent.MembersChanged(
-                                    members.ids(_ -> true), members.nextId()));
+                                    members.ids(one -> !one.is(Member.Stage.REMOTE)),
+                                    members.nextId()));
         }
     }
 
@@ -137,6 +140,24 @@ record SimMemberNode(SimDaemon daemon) implements MemberNode {
     public boolean keepsConfirmations() {
         return daemon.world.plan.limits().confirmations()
                 != Members.usualConfirmations(daemon.world.founders);
+    }
+
+    @Override
+    public long wallClock() {
+        return daemon.world.now() / 1000;
+    }
+
+    @Override
+    public boolean awaitsOtherSite() {
+        return daemon.host.awaitsOtherSite;
+    }
+
+    @Override
+    public void confirmSite() {
+        if (daemon.host.awaitsOtherSite) {
+            daemon.host.awaitsOtherSite = false;
+            core().offer(new Event.OutsideReported(true, "the active site is known"));
+        }
     }
 
     @Override

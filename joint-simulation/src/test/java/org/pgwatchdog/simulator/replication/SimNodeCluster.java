@@ -153,7 +153,11 @@ record SimNodeCluster(SimDaemon daemon) implements Cluster, EvidenceSource {
     /// Delivers a message between this host and another one, in either direction, unless it is lost. TCP loses a message only with its connection, so the request then fails after some time.
     void transmit(SimHost other, CompletableFuture<?> reply, Runnable arrival) {
         if (other.equals(daemon.host) || !world().faults.losesMessage()) {
-            deliver(other, world().latency(), world().now() + DELAY_MAX, arrival);
+            deliver(
+                    other,
+                    world().latency() + (other.site.equals(daemon.host.site) ? 0 : SiteRun.LATENCY),
+                    world().now() + DELAY_MAX,
+                    arrival);
         } else {
             world().after(RESET_MAX, () -> reply.cancel(false));
         }
