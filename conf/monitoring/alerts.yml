@@ -221,6 +221,15 @@ groups:
           summary: "{{ $labels.instance }} runs with its last good configuration, because its files are invalid"
           runbook: "`pgwatchdog check-config` shows the error. Correct it, and run `pgwatchdog reload`."
 
+      - alert: PgwatchdogSiteNotReady
+        expr: max by (job, site) (pgwatchdog_site_ready) == 0
+        for: 1m
+        labels:
+          severity: warning
+        annotations:
+          summary: "Site {{ $labels.site }} is behind, or cannot be reached"
+          runbook: Check the link between the sites. `pgwatchdog status` shows the reason, and how much a disaster would lose.
+
       - alert: PgwatchdogFormerMemberWrote
         expr: pgwatchdog_former_member_wrote == 1
         for: 5s

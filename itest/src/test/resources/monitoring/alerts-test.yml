@@ -170,6 +170,14 @@ tests:
       - expr: count(ALERTS{alertname="PgwatchdogConfigurationInvalid", alertstate="firing", instance="a", severity="warning"})
         eval_time: 50s
         exp_samples: [{labels: '{}', value: 1}]
+  - name: a site is behind
+    interval: 5s
+    input_series:
+      - {series: 'pgwatchdog_site_ready{instance="a", site="west"}', values: '1x3 0x30'}
+    promql_expr_test:
+      - expr: count(ALERTS{alertname="PgwatchdogSiteNotReady", alertstate="firing", site="west", severity="warning"})
+        eval_time: 100s
+        exp_samples: [{labels: '{}', value: 1}]
   - name: a former member has accepted writes
     interval: 5s
     input_series:

@@ -64,6 +64,7 @@ import org.pgwatchdog.daemon.roles.RoleWatch;
 import org.pgwatchdog.daemon.status.EventHistory;
 import org.pgwatchdog.daemon.status.NoticeLog;
 import org.pgwatchdog.daemon.status.ProcessCounters;
+import org.pgwatchdog.daemon.status.SiteView;
 import org.pgwatchdog.daemon.status.StatusDocument;
 import org.pgwatchdog.daemon.wiring.OwnAddress;
 import org.pgwatchdog.daemon.wiring.RunOptions;
@@ -209,6 +210,10 @@ public final class Daemon {
                 () -> this.settings,
                 escalation,
                 stack,
+                () ->
+                        clusterNow()
+                                .thenApply(now ->
+                                        SiteView.of(now, databases.members().local().installed())),
                 peerReports,
                 controlHandler::handOver,
                 () -> roles.reviewNow(),
@@ -363,6 +368,7 @@ public final class Daemon {
             consulted.join();
         }
         members.requireMembership();
+        watches.observe(member.siteWait());
         stack.start(vipStays);
         member.started();
         databases.fencing().coreStarted();

@@ -35,6 +35,7 @@ import org.pgwatchdog.daemon.status.VipFigures;
 import org.pgwatchdog.daemon.status.VipReport;
 import org.pgwatchdog.daemon.wiring.RunOptions;
 import org.pgwatchdog.replication.fitness.Role;
+import org.pgwatchdog.replication.membership.Member;
 import org.pgwatchdog.replication.rules.Forecast;
 
 /// The reports of a running node: status, metrics, flight recorder dump, `doctor`. Thread-safe; [#examine] and [#dump]
@@ -162,9 +163,18 @@ record NodeReports(
                         watches.drift().monitors(),
                         watches.drift().readiness(),
                         escalation.vip().region());
+        boolean isRemote =
+                databases
+                        .members()
+                        .local()
+                        .installed()
+                        .is(cluster.local().value(), Member.Stage.REMOTE);
         Optional<Supplier<PrimaryAddressReport>> address =
-                databases.primaryAddress().map(PrimaryAddress::report);
-        Supplier<ClientService> service = clients.start(settings.get(), cluster, report);
+                databases.primaryAddress().filter(_ -> !isRemote).map(PrimaryAddress::report);
+        Supplier<ClientService> service =
+                isRemote
+                        ? () -> ClientService.unknown("another site is active")
+                        : clients.start(settings.get(), cluster, report);
         Supplier<Optional<String>> ofLeader = roles.outage(Role.LEADER, cluster);
         Supplier<Optional<String>> ofPrimary = roles.outage(Role.PRIMARY, cluster);
         ReplicationStatus replication = databases.status();
@@ -174,7 +184,7 @@ record NodeReports(
                 VERSION,
                 cluster,
                 report,
-                ClientProbe.hasAddress(settings.get())
+                ClientProbe.hasAddress(settings.get()) && !isRemote
                         ? outages.atVirtualIp(login, ofLeader.get())
                         : login,
                 new StatusDocument.Backends(

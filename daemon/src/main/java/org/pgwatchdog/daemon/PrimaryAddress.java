@@ -118,8 +118,12 @@ final class PrimaryAddress {
                 .orElse(Expiries.UNKNOWN);
     }
 
+    /// A node at a site that is not active has no primary, and no assignment may wait for it.
     private List<NodeId> peers() {
-        return node.settings().get().cluster().remotes().stream().map(NodeAddress::id).toList();
+        return node.settings().get().cluster().remotes().stream()
+                .map(NodeAddress::id)
+                .filter(id -> !node.replication().isRemote(id))
+                .toList();
     }
 
     /// Removes the address if an earlier process has left it here. Call it before this node answers its peers.

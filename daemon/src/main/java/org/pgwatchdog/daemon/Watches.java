@@ -1,15 +1,18 @@
 package org.pgwatchdog.daemon;
 
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
 import java.util.function.Supplier;
 import org.pgwatchdog.bridge.conf.WatchdogSettings;
+import org.pgwatchdog.core.model.ClusterSnapshot;
 import org.pgwatchdog.core.model.NodeId;
 import org.pgwatchdog.daemon.control.ControlAnswer;
 import org.pgwatchdog.daemon.drift.DriftWatch;
 import org.pgwatchdog.daemon.ending.HostWatch;
 import org.pgwatchdog.daemon.ending.LeaderEligibility;
+import org.pgwatchdog.daemon.members.SiteWait;
 import org.pgwatchdog.daemon.reach.PeerVipReports;
 import org.pgwatchdog.daemon.reach.Reachability;
 import org.pgwatchdog.daemon.reach.WatchedNode;
@@ -23,22 +26,26 @@ final class Watches implements AutoCloseable {
     private final Reachability reachability;
     private final HostWatch host;
     private final LeaderEligibility standingAside;
+    private final LeaderEligibility untilSiteIsKnown;
     private final Supplier<WatchdogSettings> settings;
 
     /// Creates the monitors without starting them.
     ///
     /// @param settings returns the settings in force
+    /// @param site returns the snapshot of the nodes that share this node's addresses
     /// @param handOver orders a switchover to that node, or to the best standby, with the given cause
     Watches(
             Supplier<WatchdogSettings> settings,
             EscalationRunner escalation,
             ProtocolStack stack,
+            Supplier<CompletableFuture<ClusterSnapshot>> site,
             PeerVipReports peerReports,
             BiFunction<Optional<NodeId>, String, CompletionStage<ControlAnswer>> handOver,
             Runnable readinessListener,
             NoticeLog notices) {
         this.settings = settings;
-        standingAside = new LeaderEligibility(stack::offer);
+        untilSiteIsKnown = new LeaderEligibility(stack::offer);
+        standingAside = new LeaderEligibility(untilSiteIsKnown::offer);
         drift =
                 new DriftWatch(
                         new MonitoredVip(escalation, stack, settings, readinessListener), notices);
@@ -47,7 +54,7 @@ final class Watches implements AutoCloseable {
                         settings.get(),
                         new WatchedNode(
                                 standingAside::offer,
-                                stack::snapshot,
+                                site,
                                 escalation::isHeld,
                                 peerReports,
                                 notices,
@@ -99,6 +106,11 @@ final class Watches implements AutoCloseable {
 
     Reachability reachability() {
         return reachability;
+    }
+
+    /// Keeps this node from leading during that wait.
+    void observe(SiteWait wait) {
+        wait.applyTo(untilSiteIsKnown);
     }
 
     @Override

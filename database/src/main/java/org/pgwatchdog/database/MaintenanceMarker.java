@@ -49,7 +49,8 @@ public record MaintenanceMarker(Path stateDirectory) {
     }
 
     /// A container keeps the kernel's ID across its own boots, so the start time of process 1 is added; zero if that is hidden.
-    private static String bootId() throws IOException {
+    /// Only for pgwatchdog's own modules.
+    public static String bootId() throws IOException {
         return new String(PermitFile.boot(), StandardCharsets.US_ASCII)
                 + " "
                 + ProcessStat.started(1);

@@ -43,6 +43,7 @@ import org.pgwatchdog.daemon.failover.HostFailureDetector;
 import org.pgwatchdog.daemon.failover.ManagedReplication;
 import org.pgwatchdog.daemon.status.NoticeLog;
 import org.pgwatchdog.replication.SlowServers;
+import org.pgwatchdog.replication.membership.Member;
 import org.pgwatchdog.replication.membership.Members;
 import org.pgwatchdog.replication.rules.Trouble;
 import org.pgwatchdog.wire.pcp.PcpNode;
@@ -167,7 +168,9 @@ public final class BridgedPool implements LocalPool, HostFailureDetector.Listene
     public void changeMembers(WatchdogSettings next, Members members) {
         parts.use(next.bridge());
         hostFailures.use(next);
-        bridge.offer(new BridgeEvent.MembersChanged(members.ids(_ -> true), members.nextId()));
+        bridge.offer(
+                new BridgeEvent.MembersChanged(
+                        members.ids(one -> !one.is(Member.Stage.REMOTE)), members.nextId()));
         databases.use(next.bridge());
     }
 

@@ -17,6 +17,7 @@ import org.pgwatchdog.bridge.conf.WatchdogSettings;
 import org.pgwatchdog.command.time.PeriodicWatch;
 import org.pgwatchdog.core.effect.NoticeLevel;
 import org.pgwatchdog.core.model.ClusterSnapshot;
+import org.pgwatchdog.core.model.NodeAddress;
 import org.pgwatchdog.core.model.NodeId;
 import org.pgwatchdog.core.model.NodeSnapshot;
 import org.pgwatchdog.daemon.control.ControlAnswer;
@@ -76,7 +77,16 @@ public final class ClusterConfiguration implements AutoCloseable {
                         settings.get().control().stateDirectory().resolve(name), cluster.localId());
         this.exchange =
                 new StoreExchange(
-                        store, peers, () -> settings.get().cluster().nodes().size(), witness);
+                        store,
+                        peers,
+                        cluster.localId(),
+                        () ->
+                                settings.get().cluster().nodes().stream()
+                                        .map(NodeAddress::id)
+                                        .filter(id ->
+                                                replication.filter(it -> it.isRemote(id)).isEmpty())
+                                        .toList(),
+                        witness);
         List<ServerReconciler> servers =
                 replication.stream()
                         .flatMap(managed -> managed.configurators().stream())

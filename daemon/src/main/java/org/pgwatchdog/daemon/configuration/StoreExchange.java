@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.IntSupplier;
+import java.util.function.Supplier;
 import org.pgwatchdog.command.time.Task;
 import org.pgwatchdog.command.time.TimeLimit;
 import org.pgwatchdog.core.model.NodeId;
@@ -47,7 +47,8 @@ final class StoreExchange {
 
     private final ConfigurationStore store;
     private final PeerRequests peers;
-    private final IntSupplier nodes;
+    private final Supplier<List<NodeId>> voters;
+    private final NodeId local;
     private final Optional<WitnessStore> witness;
     private final Map<NodeId, Contact> contacts = new ConcurrentHashMap<>();
     private volatile TimeLimit witnessRead = new TimeLimit(Duration.ZERO);
@@ -64,15 +65,17 @@ final class StoreExchange {
     /// The last attempt with a peer, and the digest that it has offered.
     private record Contact(String digest, TimeLimit valid) {}
 
-    /// @param nodes the number of nodes in the cluster
+    /// @param voters the nodes whose copies count toward a majority
     StoreExchange(
             ConfigurationStore store,
             PeerRequests peers,
-            IntSupplier nodes,
+            NodeId local,
+            Supplier<List<NodeId>> voters,
             Optional<WitnessStore> witness) {
         this.store = store;
         this.peers = peers;
-        this.nodes = nodes;
+        this.local = local;
+        this.voters = voters;
         this.witness = witness;
         peers.register(READ, (_, _) -> Optional.of(store.changes()));
         peers.register(MERGE, this::answer);
@@ -148,8 +151,11 @@ final class StoreExchange {
     ///
     /// @param holders the result of [#mergeWith]
     boolean completeMajority(List<NodeId> holders) {
-        int copies = holders.size() + (store.merge(List.of()) ? 1 : 0);
-        return copies > nodes.getAsInt() / 2
+        List<NodeId> all = voters.get();
+        long copies =
+                holders.stream().filter(all::contains).count()
+                        + (store.merge(List.of()) && all.contains(local) ? 1 : 0);
+        return copies > all.size() / 2
                 || (copies > 0 && raiseWitness(store.changes().highestVersion()));
     }
 

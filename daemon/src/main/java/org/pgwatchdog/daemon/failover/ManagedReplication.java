@@ -37,6 +37,7 @@ import org.pgwatchdog.replication.SlowServers;
 import org.pgwatchdog.replication.epoch.RecordAuthority;
 import org.pgwatchdog.replication.member.MemberChanges;
 import org.pgwatchdog.replication.member.MemberNode;
+import org.pgwatchdog.replication.membership.Member;
 import org.pgwatchdog.replication.membership.Members;
 import org.pgwatchdog.replication.rules.ClusterView;
 import org.pgwatchdog.replication.rules.MaintenanceMode;
@@ -279,7 +280,25 @@ public final class ManagedReplication implements ReplicationAccess, AutoCloseabl
                 Optional.of(advice.adapt(replication.forecast(reports))),
                 cluster.localRecord().record().detached(),
                 advice.inMaintenance(),
-                members().map(changes -> changes.exchange(Members.NONE)));
+                members().map(changes -> changes.exchange(Members.NONE)),
+                members().map(MemberChanges::sites).orElse(List.of()));
+    }
+
+    /// Whether that node is at a site that is not active. Returns at once.
+    public boolean isRemote(NodeId other) {
+        return cluster.memberNode()
+                .filter(own -> own.installed().is(other.value(), Member.Stage.REMOTE))
+                .isPresent();
+    }
+
+    /// Whether that node is at the same site as this one. Returns at once.
+    public boolean isAtThisSite(NodeId other) {
+        return cluster.memberNode()
+                .map(own ->
+                        own.installed()
+                                .siteOf(own.id())
+                                .equals(own.installed().siteOf(other.value())))
+                .orElse(true);
     }
 
     /// The role of this host's server; empty unless there is exactly one. Blocks for half a second at most.

@@ -9,7 +9,10 @@ import java.util.Set;
 import org.pgwatchdog.command.progress.StepProgress;
 import org.pgwatchdog.daemon.json.JsonOut;
 import org.pgwatchdog.daemon.status.HistoryEntry;
+import org.pgwatchdog.replication.membership.Member;
 import org.pgwatchdog.replication.membership.Members;
+import org.pgwatchdog.replication.membership.SiteLag;
+import org.pgwatchdog.replication.membership.SiteState;
 import org.pgwatchdog.replication.rules.Details;
 import org.pgwatchdog.replication.rules.Forecast;
 import org.pgwatchdog.replication.rules.MaintenanceMode;
@@ -25,13 +28,15 @@ import org.pgwatchdog.replication.rules.Trouble;
 /// @param detached the standbys that an operator has detached, according to this node's copy of the cluster record
 /// @param isInMaintenance whether this node or the node of any backend is in maintenance mode
 /// @param members empty if the members of this cluster cannot change
+/// @param sites empty if there is only one
 public record ReplicationStatus(
         List<Report> reports,
         Optional<String> vacancy,
         Optional<Forecast> forecast,
         Set<Integer> detached,
         boolean isInMaintenance,
-        Optional<Members> members) {
+        Optional<Members> members,
+        List<SiteState> sites) {
     public static final ReplicationStatus NONE = new ReplicationStatus(List.of(), Optional.empty());
 
     private static final long SHORT_STEP_MILLIS = 2_000;
@@ -64,7 +69,8 @@ public record ReplicationStatus(
                 forecast,
                 Set.of(),
                 MaintenanceMode.isReported(reports),
-                Optional.empty());
+                Optional.empty(),
+                List.of());
     }
 
     /// A status without a forecast.
@@ -75,6 +81,28 @@ public record ReplicationStatus(
     /// Whether this backend number belongs to no current member of a cluster that stores its members.
     public boolean isVacated(int backend) {
         return members.filter(all -> all.isStored() && !all.has(backend)).isPresent();
+    }
+
+    /// Whether this backend is at a site that is not active.
+    public boolean isRemote(int backend) {
+        return members.filter(all -> all.is(backend, Member.Stage.REMOTE)).isPresent();
+    }
+
+    /// The member `sites` of the status document; empty if there is only one site.
+    public Optional<List<JsonOut>> sitesJson() {
+        return Optional.of(sites.stream().map(ReplicationStatus::siteJson).toList())
+                .filter(all -> !all.isEmpty());
+    }
+
+    private static JsonOut siteJson(SiteState site) {
+        return new JsonOut()
+                .put("name", site.name())
+                .put("role", site.role())
+                .put("nodes", site.nodes())
+                .put("lagBytes", site.lag().map(SiteLag.Amount::bytes))
+                .put("lagMs", site.lag().map(lag -> lag.age().toMillis()))
+                .put("ready", site.obstacle().isEmpty())
+                .putOrNull("obstacle", site.obstacle());
     }
 
     /// The stage of a node as a member; empty if the members cannot change.

@@ -3,6 +3,7 @@ package org.pgwatchdog.daemon.failover;
 import java.util.Optional;
 import org.pgwatchdog.replication.rules.ClusterRecord;
 import org.pgwatchdog.replication.rules.ClusterView;
+import org.pgwatchdog.replication.rules.Details;
 import org.pgwatchdog.replication.rules.Report;
 
 /// Decides which direct connections the PostgreSQL server of this host should receive.
@@ -35,8 +36,17 @@ public record ServerRole(
     public boolean isReplica() {
         return report.is(Report.State.STANDBY)
                 && !report.isDelayedStandby()
+                && !report.has(Details.Flag.REMOTE)
                 && !record.detached().contains(report.backend())
                 && (!view.inTouch() || view.isAttached(report.backend()));
+    }
+
+    /// Whether it is a standby at a site that is not active. It is not a replica for the active site, whose reads must not depend on the link.
+    public boolean isRemoteReplica() {
+        return report.is(Report.State.STANDBY)
+                && report.has(Details.Flag.REMOTE)
+                && !report.isDelayedStandby()
+                && !report.has(Details.Flag.ISOLATED);
     }
 
     /// Whether it accepts connections in any role. A primary without a permit is suspended, whatever it has last reported.

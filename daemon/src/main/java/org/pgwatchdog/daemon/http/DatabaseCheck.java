@@ -21,6 +21,7 @@ record DatabaseCheck(Kind kind, OptionalLong lagMax) {
                     Map.entry("/master", Kind.PRIMARY),
                     Map.entry("/read-write", Kind.PRIMARY),
                     Map.entry("/replica", Kind.REPLICA),
+                    Map.entry("/remote-replica", Kind.REMOTE_REPLICA),
                     Map.entry("/read-only", Kind.READ_ONLY),
                     Map.entry("/quorum", Kind.SYNCHRONOUS),
                     Map.entry("/synchronous", Kind.SYNCHRONOUS),
@@ -39,6 +40,7 @@ record DatabaseCheck(Kind kind, OptionalLong lagMax) {
     enum Kind {
         PRIMARY,
         REPLICA,
+        REMOTE_REPLICA,
         READ_ONLY,
         SYNCHRONOUS,
         READ_ONLY_SYNCHRONOUS,
@@ -102,6 +104,7 @@ record DatabaseCheck(Kind kind, OptionalLong lagMax) {
         return switch (kind) {
             case PRIMARY -> role.isPrimary();
             case REPLICA -> isReplica(role, lag);
+            case REMOTE_REPLICA -> role.isRemoteReplica() && isCurrent(lag);
             case READ_ONLY -> role.isPrimary() || isReplica(role, lag);
             case SYNCHRONOUS -> role.isSynchronous() && isReplica(role, lag);
             case READ_ONLY_SYNCHRONOUS ->
@@ -111,10 +114,13 @@ record DatabaseCheck(Kind kind, OptionalLong lagMax) {
         };
     }
 
-    /// An unknown lag exceeds every limit.
     private boolean isReplica(ServerRole role, Supplier<OptionalLong> lag) {
-        return role.isReplica()
-                && (lagMax.isEmpty()
-                        || lag.get().stream().anyMatch(bytes -> bytes <= lagMax.getAsLong()));
+        return role.isReplica() && isCurrent(lag);
+    }
+
+    /// An unknown lag exceeds every limit.
+    private boolean isCurrent(Supplier<OptionalLong> lag) {
+        return lagMax.isEmpty()
+                || lag.get().stream().anyMatch(bytes -> bytes <= lagMax.getAsLong());
     }
 }

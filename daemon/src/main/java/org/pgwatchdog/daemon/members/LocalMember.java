@@ -3,6 +3,7 @@ package org.pgwatchdog.daemon.members;
 import java.io.IOException;
 import java.net.Socket;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -49,6 +50,7 @@ public final class LocalMember implements MemberNode {
     private final Node node;
     private final MembersFile file;
     private final MemberFiles files;
+    private final SiteWait siteWait;
     private final AtomicInteger openQuestions = new AtomicInteger();
     private volatile Members installed;
     private volatile boolean started;
@@ -76,6 +78,7 @@ public final class LocalMember implements MemberNode {
     public LocalMember(Node node, Members installed) {
         this.node = node;
         this.installed = installed;
+        this.siteWait = new SiteWait(node.settings().get(), installed);
         this.file = MembersFile.of(node.settings().get());
         this.files =
                 new MemberFiles(node.options(), node.settings(), this::installed, node.notices());
@@ -165,6 +168,7 @@ public final class LocalMember implements MemberNode {
         return members.all().stream()
                 .map(one ->
                         one.host()
+                                + (members.sites().size() > 1 ? " at " + one.site() : "")
                                 + (one.is(Member.Stage.ACTIVE)
                                         ? ""
                                         : " (" + ReplicationStatus.word(one.stage()) + ")"))
@@ -184,7 +188,8 @@ public final class LocalMember implements MemberNode {
                         own.isStored() ? MembersText.format(own) : "",
                         List.of(id()),
                         "",
-                        node.acceptsWrites().getAsBoolean() || seesWorkingCluster());
+                        node.acceptsWrites().getAsBoolean() || seesWorkingCluster(),
+                        "");
         if (isConnected(host.id())) {
             return node.peers()
                     .ask(NodeId.of(host.id()), MemberRequests.TYPE, request)
@@ -258,6 +263,25 @@ public final class LocalMember implements MemberNode {
         WatchdogConfig.Lease lease =
                 node.settings().get().cluster().lease().orElseThrow().shortest();
         return lease.deadtime().plus(lease.linger());
+    }
+
+    @Override
+    public long wallClock() {
+        return Instant.now().getEpochSecond();
+    }
+
+    public SiteWait siteWait() {
+        return siteWait;
+    }
+
+    @Override
+    public boolean awaitsOtherSite() {
+        return siteWait.lasts();
+    }
+
+    @Override
+    public void confirmSite() {
+        siteWait.end();
     }
 
     @Override

@@ -16,8 +16,14 @@ import org.pgwatchdog.wire.auth.PeerAuthentication;
 /// @param nodes the sender of an exchange, the member to remove, or the members to keep
 /// @param host the host to add
 /// @param hasWritten whether the sender of an exchange belongs to a cluster that accepts writes
+/// @param site the site of that host, or the site to activate; otherwise empty
 public record MemberRequest(
-        Kind kind, String members, List<Integer> nodes, String host, boolean hasWritten) {
+        Kind kind,
+        String members,
+        List<Integer> nodes,
+        String host,
+        boolean hasWritten,
+        String site) {
     public static final Codec<MemberRequest> CODEC = OrderJson.codec(MemberRequest.class);
 
     /// What is requested.
@@ -27,29 +33,35 @@ public record MemberRequest(
         ADD,
         REMOVE,
         CHECK_FORCE,
-        FORCE
+        FORCE,
+        SWITCH_SITE
     }
 
     public MemberRequest {
         Objects.requireNonNull(kind);
         Objects.requireNonNull(members);
         Objects.requireNonNull(host);
+        Objects.requireNonNull(site);
         nodes = List.copyOf(nodes);
-        if (nodes.isEmpty() && kind != Kind.LIST && kind != Kind.ADD) {
+        if (nodes.isEmpty() && kind != Kind.LIST && kind != Kind.ADD && kind != Kind.SWITCH_SITE) {
             throw new IllegalArgumentException("the request names no node");
         }
     }
 
     public static MemberRequest of(Kind kind, List<Integer> nodes) {
-        return new MemberRequest(kind, "", nodes, "", false);
+        return new MemberRequest(kind, "", nodes, "", false, "");
     }
 
     public static MemberRequest list() {
         return of(Kind.LIST, List.of());
     }
 
-    public static MemberRequest add(String host) {
-        return new MemberRequest(Kind.ADD, "", List.of(), host, false);
+    public static MemberRequest add(String host, String site) {
+        return new MemberRequest(Kind.ADD, "", List.of(), host, false, site);
+    }
+
+    public static MemberRequest switchTo(String site) {
+        return new MemberRequest(Kind.SWITCH_SITE, "", List.of(), "", false, site);
     }
 
     /// Sends this request as a guest, and closes the socket.

@@ -76,7 +76,8 @@ public record MemberRequests(LocalMember local, Optional<MemberChanges> changes)
         try {
             boolean isForLeader =
                     request.kind() == MemberRequest.Kind.ADD
-                            || request.kind() == MemberRequest.Kind.REMOVE;
+                            || request.kind() == MemberRequest.Kind.REMOVE
+                            || beginsSiteSwitchover(request);
             if (isForLeader && mayForward) {
                 return local.node().peers().ask(leader(), TYPE, request);
             }
@@ -92,6 +93,14 @@ public record MemberRequests(LocalMember local, Optional<MemberChanges> changes)
         }
     }
 
+    private boolean beginsSiteSwitchover(MemberRequest request) {
+        Members members = local.installed();
+        return request.kind() == MemberRequest.Kind.SWITCH_SITE
+                && members.isStored()
+                && members.yieldingSite().isEmpty()
+                && !members.activeSite().equals(request.site());
+    }
+
     private NodeId leader() throws StepFailure {
         return local.snapshot()
                 .filter(now -> now.quorum().permitsEscalation())
@@ -105,7 +114,8 @@ public record MemberRequests(LocalMember local, Optional<MemberChanges> changes)
         switch (request.kind()) {
             case LIST -> {}
             case EXCHANGE -> exchange(request, members);
-            case ADD -> add(request.host(), members);
+            case ADD -> add(request.host(), request.site(), members);
+            case SWITCH_SITE -> members.switchTo(request.site());
             case REMOVE -> members.remove(request.nodes().getFirst());
             case FORCE -> members.force(request.nodes());
             case CHECK_FORCE -> {
@@ -122,7 +132,7 @@ public record MemberRequests(LocalMember local, Optional<MemberChanges> changes)
         int sender = request.nodes().getFirst();
         boolean wasForcedOut =
                 own.supersedes(theirs)
-                        && !own.has(sender)
+                        && !own.voters().contains(sender)
                         && !own.recoveries().equals(theirs.recoveries());
         if (wasForcedOut && request.hasWritten()) {
             local.node()
@@ -136,7 +146,7 @@ public record MemberRequests(LocalMember local, Optional<MemberChanges> changes)
         }
     }
 
-    private void add(String host, MemberChanges members) throws StepFailure {
+    private void add(String host, String site, MemberChanges members) throws StepFailure {
         WatchdogSettings settings = settings();
         NodeAddress own = settings.cluster().localAddress();
         if (!HOST.matcher(host).matches() || BackendHosts.addressesOf(host).isEmpty()) {
@@ -154,7 +164,8 @@ public record MemberRequests(LocalMember local, Optional<MemberChanges> changes)
                 members.add(
                         host,
                         settings.bridge().backends().get(local.id()).port(),
-                        id -> "backend" + id);
+                        id -> "backend" + id,
+                        site);
     }
 
     private Map<String, String> parameters() {

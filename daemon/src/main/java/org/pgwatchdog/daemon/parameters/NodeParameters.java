@@ -7,6 +7,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.pgwatchdog.bridge.conf.WatchdogSettings;
 import org.pgwatchdog.daemon.failover.OrderJson;
 import org.pgwatchdog.daemon.peer.RequestType.Codec;
@@ -21,6 +22,9 @@ public record NodeParameters(Map<String, String> values, Set<String> written) {
 
     public static final Codec<NodeParameters> CODEC = OrderJson.codec(NodeParameters.class);
 
+    private static final Pattern OF_SITE =
+            Pattern.compile(
+                    "delegate_ip|primary_ip|vip_method|vip_more_addresses|vip_interface|aws_.*");
     private static final String OPTIONS = "replication_options";
     private static final Pattern SECRET_OPTION = Pattern.compile("(password|secret|_key) *=");
     private static final Set<String> CONFIDENTIAL =
@@ -47,6 +51,17 @@ public record NodeParameters(Map<String, String> values, Set<String> written) {
     /// Whether the value of this parameter is never shown, and is sent to other nodes only over TLS.
     public static boolean isConfidential(String name) {
         return CONFIDENTIAL.contains(name);
+    }
+
+    /// Without the parameters of the addresses, in which sites may differ.
+    public NodeParameters forOtherSite() {
+        Map<String, String> common = new HashMap<>(values);
+        common.keySet().removeIf(OF_SITE.asMatchPredicate());
+        return new NodeParameters(
+                common,
+                written.stream()
+                        .filter(OF_SITE.asMatchPredicate().negate())
+                        .collect(Collectors.toSet()));
     }
 
     NodeParameters withoutConfidential() {

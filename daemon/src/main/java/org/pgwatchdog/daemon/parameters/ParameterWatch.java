@@ -128,6 +128,10 @@ public final class ParameterWatch implements AutoCloseable {
                 new HashMap<>(exchange.refresh(local, PeerRequests.reachableIn(cluster)));
         nodes.put(cluster.local().value(), local);
         nodes.keySet().removeIf(id -> cluster.node(id).isEmpty());
+        nodes.replaceAll((id, theirs) ->
+                replication.filter(it -> !it.isAtThisSite(NodeId.of(id))).isPresent()
+                        ? theirs.forOtherSite()
+                        : theirs);
         var next =
                 new ParameterComparison(
                         nodes,

@@ -14,6 +14,7 @@ import org.pgwatchdog.core.model.ClusterSnapshot;
 import org.pgwatchdog.core.model.NodeSnapshot;
 import org.pgwatchdog.core.model.VipReach;
 import org.pgwatchdog.daemon.status.ReachReport;
+import org.pgwatchdog.daemon.status.SiteView;
 import org.pgwatchdog.lifecheck.LifecheckLimits;
 import org.pgwatchdog.lifecheck.detect.VipReachability;
 import org.pgwatchdog.lifecheck.detect.VipSight;
@@ -103,7 +104,9 @@ final class VipWatch implements AutoCloseable {
             return;
         }
         Optional<VipSight> sight =
-                isHere(before.get()) ? Optional.empty() : look(portOf(before.get()));
+                isHere(before.get()) || SiteView.isLedFromElsewhere(before.get())
+                        ? Optional.empty()
+                        : look(portOf(before.get()));
         Optional<ClusterSnapshot> after = node.snapshot();
         if (Thread.currentThread().isInterrupted()) {
             return;

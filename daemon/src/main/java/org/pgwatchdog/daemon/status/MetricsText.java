@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Function;
 import org.pgwatchdog.command.progress.StepProgress;
 import org.pgwatchdog.core.effect.NoticeCode;
 import org.pgwatchdog.core.model.ClusterSnapshot;
@@ -15,6 +16,7 @@ import org.pgwatchdog.core.model.WatchdogState;
 import org.pgwatchdog.core.model.WitnessStanding;
 import org.pgwatchdog.daemon.failover.ReplicationStatus;
 import org.pgwatchdog.daemon.failover.ReplicationStatus.Verdict;
+import org.pgwatchdog.replication.membership.SiteState;
 import org.pgwatchdog.replication.rules.Forecast;
 import org.pgwatchdog.replication.rules.Report;
 import org.pgwatchdog.vip.CallFigure;
@@ -64,6 +66,7 @@ public final class MetricsText {
         metrics.reach(status.vip().reach());
         metrics.nodeReports(status);
         metrics.backends(status);
+        metrics.sites(status.backends().replication().sites());
         status.backends()
                 .replication()
                 .forecast()
@@ -228,6 +231,27 @@ public final class MetricsText {
         for (NodeSnapshot node : status.cluster().nodes()) {
             status.pgpoolUp().apply(node.id()).ifPresent(up -> sample(labelsOf(node), bit(up)));
         }
+    }
+
+    private void sites(List<SiteState> sites) {
+        if (sites.isEmpty()) {
+            return;
+        }
+        Function<SiteState, String> label = site -> "site=\"" + site.name() + "\"";
+        gauges("site_active", "1 for the site that has the voters and the primary.");
+        sites.forEach(site -> sample(label.apply(site), bit(site.role().equals("active"))));
+        gauges("site_ready", "1 while this site is active, or ready for a site switchover.");
+        sites.forEach(site -> sample(label.apply(site), bit(site.obstacle().isEmpty())));
+        gauges(
+                "site_lag_bytes",
+                "Amount of the primary's WAL that no server at this site has received.");
+        sites.forEach(site ->
+                site.lag().ifPresent(lag -> sample(label.apply(site), (double) lag.bytes())));
+        gauges(
+                "site_lag_seconds",
+                "Age of the oldest WAL that no server at this site has received.");
+        sites.forEach(
+                site -> site.lag().ifPresent(lag -> sample(label.apply(site), seconds(lag.age()))));
     }
 
     private void backends(StatusDocument status) {

@@ -23,6 +23,7 @@ import org.pgwatchdog.core.model.WitnessStanding;
 import org.pgwatchdog.daemon.failover.ReplicationStatus;
 import org.pgwatchdog.daemon.json.JsonOut;
 import org.pgwatchdog.lifecheck.detect.Suspicion;
+import org.pgwatchdog.replication.membership.Members;
 import org.pgwatchdog.vip.Region;
 
 /// The status of the cluster as one node sees it, as JSON (`status --json`). Fields may be added, but never renamed.
@@ -122,6 +123,7 @@ public record StatusDocument(
                                 .filter(id -> !backends.replication().isVacated(id))
                                 .mapToObj(this::backendJson)
                                 .toList())
+                .putIfPresent("sites", backends.replication().sitesJson())
                 .put("noPrimary", backends.replication().vacancy().map(HistoryEntry::plain))
                 .put("failover", backends.replication().failoverJson())
                 .put("lastTakeover", lastTakeover.map(StatusDocument::takeoverJson))
@@ -171,7 +173,10 @@ public record StatusDocument(
     }
 
     private JsonOut vipJson() {
-        Optional<ClusterProblem> disagreement = DelegateIps.disagreement(cluster);
+        Optional<ClusterProblem> disagreement =
+                DelegateIps.disagreement(
+                        SiteView.of(
+                                cluster, backends.replication().members().orElse(Members.NONE)));
         return new JsonOut()
                 .putOrNull("address", vip.address())
                 .put("method", vip.method())
@@ -293,6 +298,9 @@ public record StatusDocument(
     String statusOf(int id) {
         if (id < backends.configured().size() && backends.configured().get(id).port() == 0) {
             return BackendState.UNUSED.label();
+        }
+        if (backends.replication().isRemote(id)) {
+            return "remote";
         }
         if (backends.quarantined().contains(id)) {
             return "quarantine";

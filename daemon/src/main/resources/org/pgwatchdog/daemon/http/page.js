@@ -67,6 +67,9 @@ function problems(s) {
     if (b.status === "down" || b.status === "quarantine") add(b.role === "primary" ? "bad" : "warn", [`Backend ${b.id} is ${b.status === "down" ? "down" : "in quarantine on this node"}`]);
     if (b.replication?.trouble) add("warn", [`Backend ${b.id}: `, word(b.replication.trouble.cause)], b.replication.trouble.remedy);
   }
+  for (const site of s.sites ?? []) {
+    if (!site.ready) add("warn", ["Site ", word(site.name), " is not ready: ", word(site.obstacle)]);
+  }
   if (s.noPrimary) add("bad", ["There is no primary: ", word(s.noPrimary)]);
   if (s.failover?.verdict === "unknown") add("warn", ["It is unknown whether a failover would succeed: ", word(s.failover.obstacle)]);
   else if (s.failover && !s.failover.ready) add("bad", ["A failover is not possible: ", word(s.failover.obstacle)]);
@@ -228,6 +231,15 @@ function showFailover(forecast) {
     : forecast.verdict === "unknown" ? el("span", "warn", "Failover: unknown: ", word(forecast.obstacle), ".")
     : el("span", "bad", "Failover: NOT POSSIBLE: ", word(forecast.obstacle), "."));
   if (forecast.replayMs >= NOTICEABLE_REPLAY) line.append(el("span", "warn", ` WAL replay would delay the failover by about ${span(forecast.replayMs)}.`));
+}
+
+/** Shows how far each site is behind. A cluster with one site lists none. */
+function showSites(sites = []) {
+  $("sites").replaceChildren(...sites.map(site => {
+    const lag = site.lagBytes === null ? "" : `, ${bytes(site.lagBytes)} and ${span(site.lagMs)} behind`;
+    const state = site.role === "standby" ? `${lag}, ${site.ready ? "" : "NOT "}ready for a site switchover` : "";
+    return el("p", site.ready ? "" : "warn", `Site ${site.name} (nodes ${site.nodes.join(", ")}): ${site.role}${state}.`);
+  }));
 }
 
 /** Shows the failovers and switchovers of PostgreSQL, newest first. */
@@ -450,6 +462,7 @@ function show(s) {
   $("backends").replaceChildren(...s.backends.map(backendCard));
   $("backends").hidden = !s.backends.length;
   showFailover(s.failover);
+  showSites(s.sites);
   showPrimaryChanges(s.primaryChanges);
   drawWays();
   followTakeovers([s.lastTakeover, s.primaryChanges?.[0]]);

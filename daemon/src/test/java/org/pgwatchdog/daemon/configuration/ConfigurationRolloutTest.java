@@ -269,7 +269,13 @@ class ConfigurationRolloutTest {
             this.id = id;
             var peers = new PeerRequests(NodeId.of(id), () -> this);
             store = new ConfigurationStore(file(id), NodeId.of(id));
-            exchange = new StoreExchange(store, peers, () -> size, witness);
+            exchange =
+                    new StoreExchange(
+                            store,
+                            peers,
+                            NodeId.of(id),
+                            () -> IntStream.range(0, size).mapToObj(NodeId::of).toList(),
+                            witness);
             keeper =
                     new ConfigurationKeeper(
                             store, List.of(new ServerReconciler(this, _ -> {})), () -> false);

@@ -23,6 +23,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.pgwatchdog.daemon.failover.ServerRole;
 import org.pgwatchdog.replication.rules.ClusterRecord;
 import org.pgwatchdog.replication.rules.ClusterView;
+import org.pgwatchdog.replication.rules.Details;
 import org.pgwatchdog.replication.rules.Report;
 import org.pgwatchdog.replication.rules.Report.State;
 
@@ -43,6 +44,7 @@ class DatabaseCheckPortTest {
                     "/primary",
                     "/master",
                     "/read-write",
+                    "/remote-replica",
                     "/replica",
                     "/read-only",
                     "/quorum",
@@ -99,6 +101,25 @@ class DatabaseCheckPortTest {
                 .containsExactly("/replica", "/read-only", "/asynchronous", "/async", "/health");
         assertThat(passed(3, State.STANDBY, LED, FENCED)).containsExactly("/health");
         assertThat(passed(0, State.STOPPED, LED, PERMITTED)).isEmpty();
+    }
+
+    @Test
+    void aStandbyAtAnotherSiteServesOnlyItsOwnReaders() throws IOException {
+        Report standby = Report.of(3, State.STANDBY);
+        for (ClusterView view : List.of(LED, NO_LEADER)) {
+            role =
+                    Optional.of(
+                            new ServerRole(
+                                    standby.with(standby.details().with(Details.Flag.REMOTE)),
+                                    view,
+                                    ClusterRecord.NONE,
+                                    FENCED,
+                                    false));
+
+            assertThat(status("GET", "/remote-replica")).isEqualTo(200);
+            assertThat(status("GET", "/remote-replica?lag=1kB")).isEqualTo(503);
+            assertThat(status("GET", "/replica")).isEqualTo(503);
+        }
     }
 
     @Test

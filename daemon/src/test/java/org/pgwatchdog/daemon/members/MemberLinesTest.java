@@ -98,7 +98,8 @@ final class MemberLinesTest {
         assertThatThrownBy(() ->
                         new MemberReply(
                                 "",
-                                MEMBERS.adding("pg6'\nport = '1", 5432, "backend6"),
+                                MEMBERS.adding(
+                                        "pg6'\nport = '1", 5432, "backend6", Member.FIRST_SITE),
                                 List.of(),
                                 Map.of(),
                                 List.of()))

@@ -20,10 +20,13 @@ public enum SynchronousSetting {
     /// The name of the parameter for the number of standbys that confirm each commit.
     public static final String COUNT = NAME + "_count";
 
+    static final String WAIT_FOR_SITE = "replication_wait_for_other_site";
+
     static final List<OwnParameter> OWN =
             List.of(
                     Parameter.choice(NAME, "off", "on", "strict").clusterWide(),
-                    Parameter.of(COUNT, new Kind.Whole(1, 127, false), "1").clusterWide());
+                    Parameter.of(COUNT, new Kind.Whole(1, 127, false), "1").clusterWide(),
+                    Parameter.flag(WAIT_FOR_SITE, true).perHost());
 
     static SynchronousSetting of(ConfigValues values) {
         return values.choice(NAME, SynchronousSetting.class);

@@ -212,6 +212,11 @@ public record WatchdogSettings(
         return Set.copyOf(effective.entries().keySet());
     }
 
+    /// `replication_wait_for_other_site`.
+    public boolean waitsForOtherSite() {
+        return values().flag(SynchronousSetting.WAIT_FOR_SITE);
+    }
+
     /// `watchdog_stored_members`.
     public boolean storesMembers() {
         return values().flag(ClusterSection.STORED_MEMBERS);
