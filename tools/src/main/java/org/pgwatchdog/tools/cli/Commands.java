@@ -69,6 +69,7 @@ public final class Commands implements Runnable {
                     new HelpSection(
                             "Manage the hosts of the cluster",
                             NodeCommand.class,
+                            SiteCommand.class,
                             ForceQuorumCommand.class),
                     new HelpSection(
                             "Manage the leader and the virtual IP",

@@ -21,7 +21,7 @@ import picocli.CommandLine.Option;
         name = "force-quorum",
         description = {
             "Continues on the remaining hosts after the loss of the majority.",
-            "Run it on one of the hosts that are kept. All other hosts cease to be members. The command shows what would be lost, and is refused while a majority answers.",
+            "Run it on one of the hosts that are kept. The other hosts of its site cease to be members, and other sites follow it when they return. The command shows what would be lost, and is refused while a majority answers.",
             "WARNING: First make sure that the other hosts are down. If they are only cut off, both groups accept writes (docs/failover/failures.md)."
         },
         footer = {
@@ -59,7 +59,16 @@ final class ForceQuorumCommand extends DaemonCommand {
         }
         MemberReply check =
                 daemon.members(MemberRequest.of(MemberRequest.Kind.CHECK_FORCE, List.copyOf(kept)));
-        List<String> lost = hostsOf(check.members(), id -> !kept.contains(id));
+        Members members = check.members();
+        String site = members.siteOf(kept.iterator().next());
+        IntPredicate isNear = id -> members.siteOf(id).equals(site);
+        List<String> lost =
+                hostsOf(
+                        members,
+                        id ->
+                                !kept.contains(id)
+                                        && (isNear.test(id)
+                                                || !members.is(id, Member.Stage.REMOTE)));
         List<String> remaining = hostsOf(check.members(), kept::contains);
         check.consequences().forEach(line -> printProgress("warning: " + line));
         Optional<String> recovery = Optional.empty();
@@ -89,7 +98,7 @@ final class ForceQuorumCommand extends DaemonCommand {
                     new JsonOut()
                             .put("dryRun", dryRun)
                             .put("kept", remaining)
-                            .put("removed", lost)
+                            .put("removed", hostsOf(members, isNear.and(id -> !kept.contains(id))))
                             .put("consequences", check.consequences())
                             .put("recovery", recovery)
                             .toString());

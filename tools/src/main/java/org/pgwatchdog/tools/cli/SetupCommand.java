@@ -8,6 +8,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
+import org.pgwatchdog.replication.membership.MembersText;
 import org.pgwatchdog.tools.setup.AccessRequest;
 import org.pgwatchdog.tools.setup.MethodRequest;
 import org.pgwatchdog.tools.setup.ReplicationRequest;
@@ -102,6 +103,13 @@ final class SetupCommand implements Callable<Integer> {
             description =
                     "With --join: any running member, which adds this host to the cluster. The other hosts need no command. PORT is its wd_port; default: 9000.")
     private @Nullable String via;
+
+    @Option(
+            names = "--site",
+            paramLabel = "NAME",
+            description =
+                    "With --via: the site of this host; default: the active site. At another site, it does not vote or confirm commits, and has only the addresses that this command gives it (docs/failover/sites.md).")
+    private String site = "";
 
     @Option(
             names = "--keep-configuration",
@@ -281,6 +289,11 @@ final class SetupCommand implements Callable<Integer> {
                     Objects.requireNonNull(spec).commandLine(),
                     "--via needs --join, and takes the place of --nodes");
         }
+        if (!site.isEmpty() && (via == null || !MembersText.isValidSite(site))) {
+            throw new CommandLine.ParameterException(
+                    Objects.requireNonNull(spec).commandLine(),
+                    "--site needs --via, and a name of up to 32 lower-case letters, digits, hyphens and underscores");
+        }
         MethodRequest methodRequest = method.request();
         Optional<String> given = key();
         return new SetupRequest(
@@ -302,6 +315,7 @@ final class SetupCommand implements Callable<Integer> {
                         joins && !keepsConfiguration),
                 joins,
                 Optional.ofNullable(via).map(String::strip),
+                site,
                 Optional.ofNullable(witnessStore),
                 Optional.ofNullable(primaryIp).map(String::strip),
                 new AccessRequest(updatesAccess, skipsUnsupportedRules),

@@ -76,6 +76,7 @@ final class StatusText {
         shown.text.append('\n');
         shown.nodes();
         shown.backends(answers);
+        status.sites().forEach(shown::site);
         shown.longSteps();
         shown.failover();
         shown.primaryChanges();
@@ -162,7 +163,8 @@ final class StatusText {
             }
         }
         status.nodes().stream()
-                .filter(node -> node.stage() != null && !node.stage().equals("active"))
+                .filter(node ->
+                        node.stage() != null && !List.of("active", "remote").contains(node.stage()))
                 .forEach(node ->
                         more(
                                 "node " + node.id() + " is in the stage " + node.stage(),
@@ -179,15 +181,20 @@ final class StatusText {
         List<Node> remaining =
                 status.nodes().stream()
                         .filter(node -> status.isLocal(node) || node.reachable())
+                        .filter(status::isAtThisSite)
                         .toList();
         boolean lasts =
                 status.nodes().stream()
-                        .filter(node -> !remaining.contains(node))
+                        .filter(node -> !remaining.contains(node) && !"remote".equals(node.stage()))
                         .allMatch(node ->
                                 Objects.requireNonNullElse(
                                                 node.heardMs(), status.local().uptimeMs())
                                         >= LASTING_LOSS_MILLIS);
-        long voters = remaining.stream().filter(node -> !"joining".equals(node.stage())).count();
+        long voters =
+                remaining.stream()
+                        .filter(node ->
+                                !"joining".equals(node.stage()) && !"remote".equals(node.stage()))
+                        .count();
         if (lasts
                 && voters < quorum.required()
                 && remaining.stream().allMatch(node -> node.stage() != null)) {
@@ -454,6 +461,39 @@ final class StatusText {
 
     private String backendLabel(@Nullable Integer id) {
         return id == null ? "-" : hosts.backends().label(id);
+    }
+
+    private void site(Status.Site site) {
+        String name =
+                site.name()
+                        + " ("
+                        + site.nodes().stream()
+                                .map(hosts.nodes()::label)
+                                .collect(Collectors.joining(", "))
+                        + "): "
+                        + site.role();
+        if (!site.role().equals("standby")) {
+            line(
+                    "site",
+                    name + after("; ", site.obstacle()),
+                    site.ready() ? Tone.PLAIN : Tone.DOUBTFUL);
+            return;
+        }
+        line(
+                "site",
+                name
+                        + (site.lagBytes() == null || site.lagMs() == null
+                                ? ""
+                                : ", "
+                                        + bytes(site.lagBytes())
+                                        + " and "
+                                        + seconds(site.lagMs())
+                                        + " behind"));
+        more(
+                site.ready()
+                        ? "ready for a site switchover"
+                        : "NOT ready" + after(": ", site.obstacle()),
+                site.ready() ? Tone.PLAIN : Tone.BAD);
     }
 
     private void longSteps() {

@@ -22,7 +22,8 @@ import picocli.CommandLine.Option;
             "Transfers leadership and the virtual IP to another node.",
             "Run it on the leader, for example before maintenance of its host. pgwatchdog status"
                     + " shows which node is the leader. The command waits until the new leader"
-                    + " holds the virtual IP, and then prints the new leader."
+                    + " holds the virtual IP, and then prints the new leader.",
+            "To move the primary, see pgwatchdog database switchover; to change the site, see pgwatchdog site switchover."
         },
         footer = {"  pgwatchdog switchover", "  pgwatchdog switchover --to pg3"})
 final class SwitchoverCommand extends DaemonCommand {

@@ -30,6 +30,7 @@ public record Status(
         List<Node> nodes,
         @Nullable Legacy legacy,
         List<Backend> backends,
+        List<Site> sites,
         @Nullable String noPrimary,
         @Nullable Failover failover,
         @Nullable Takeover lastTakeover,
@@ -40,6 +41,7 @@ public record Status(
 
     public Status {
         backends = requireNonNullElse(backends, List.of());
+        sites = requireNonNullElse(sites, List.of());
         primaryChanges = requireNonNullElse(primaryChanges, List.of());
         problems = requireNonNullElse(problems, List.of());
         problemCodes = requireNonNullElse(problemCodes, List.of());
@@ -69,6 +71,13 @@ public record Status(
         return node.id() == local.id();
     }
 
+    /// Whether that node is at the site of the node that has answered.
+    public boolean isAtThisSite(Node node) {
+        return sites.stream()
+                .allMatch(site ->
+                        site.nodes().contains(node.id()) == site.nodes().contains(local.id()));
+    }
+
     /// Whether there are other nodes, but none of them has joined this one.
     public boolean isIsolated() {
         return nodes.size() > 1
@@ -96,6 +105,18 @@ public record Status(
     /// @param state `served`, `not-served` or `unknown`
     /// @param pending whether a newer check is still in progress
     public record Clients(String state, String detail, boolean pending) {}
+
+    /// One of several sites.
+    ///
+    /// @param obstacle why it is not ready, or what ends the site switchover in progress
+    public record Site(
+            String name,
+            String role,
+            List<Integer> nodes,
+            @Nullable Long lagBytes,
+            @Nullable Long lagMs,
+            boolean ready,
+            @Nullable String obstacle) {}
 
     public record Local(int id, String state, String role, long uptimeMs) {}
 

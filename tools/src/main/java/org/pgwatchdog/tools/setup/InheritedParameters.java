@@ -21,8 +21,9 @@ record InheritedParameters(Map<String, String> values, Set<String> written) {
 
     /// Reads the primary's file. The user postgres can write it, so only valid values of cluster-wide parameters are accepted.
     ///
+    /// @param isRemote whether this host is at another site than the primary, and therefore has other addresses
     /// @throws SetupRefusal also if an option contradicts the cluster
-    static InheritedParameters parse(String text, SetupRequest request)
+    static InheritedParameters parse(String text, SetupRequest request, boolean isRemote)
             throws SetupRefusal, IOException {
         NodeParameters cluster;
         try {
@@ -32,6 +33,7 @@ record InheritedParameters(Map<String, String> values, Set<String> written) {
                     NodeParameters.FILE
                             + " in the primary's data directory is damaged. Restart pgwatchdog on that host to have it written again");
         }
+        cluster = isRemote ? cluster.forOtherSite() : cluster;
         Map<String, String> values = new TreeMap<>();
         cluster.values()
                 .forEach((name, value) ->

@@ -270,7 +270,7 @@ public final class Setup {
         if (isDryRun) {
             return new Draft(sponsor.preview(name), Optional.empty());
         }
-        admission = Optional.of(sponsor.admit(name));
+        admission = Optional.of(sponsor.admit(name, request.site()));
         try {
             return configured.isPresent()
                     ? new Draft(
@@ -318,7 +318,12 @@ public final class Setup {
             Optional<String> stored = SharedFiles.readParameters(primary, port, logins);
             InheritedParameters inherited =
                     stored.isPresent()
-                            ? InheritedParameters.parse(stored.get(), request)
+                            ? InheritedParameters.parse(
+                                    stored.get(),
+                                    request,
+                                    admission
+                                            .filter(given -> given.own().is(Member.Stage.REMOTE))
+                                            .isPresent())
                             : InheritedParameters.NONE;
             Optional<String> address =
                     request.primaryIp()

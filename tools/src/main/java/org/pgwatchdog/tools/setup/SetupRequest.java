@@ -17,6 +17,7 @@ import java.util.Optional;
 /// @param replication what concerns `manage_replication`
 /// @param joins whether this host joins a running cluster, whose primary has yet to be found
 /// @param via the member that adds this host; empty if `nodes` lists the cluster
+/// @param site the site of this host; empty for the active site
 /// @param witnessStore the witness store of two nodes; empty if the configuration names it, or there is none
 /// @param primaryIp the primary address; empty if the configuration names it, or there is none
 /// @param access what concerns pool_hba.conf
@@ -33,6 +34,7 @@ public record SetupRequest(
         ReplicationRequest replication,
         boolean joins,
         Optional<String> via,
+        String site,
         Optional<String> witnessStore,
         Optional<String> primaryIp,
         AccessRequest access,
@@ -59,6 +61,7 @@ public record SetupRequest(
                         replication.copiesConfiguration()),
                 false,
                 via,
+                site,
                 witnessStore,
                 primaryAddress,
                 access,

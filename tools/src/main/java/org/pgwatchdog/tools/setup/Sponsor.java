@@ -141,13 +141,15 @@ record Sponsor(Endpoint address, PeerAuthentication key, MemberReply cluster, In
     }
 
     /// Has the cluster add this host. A failed member of the same name is removed first, so that it is refused if it returns.
-    Admission admit(String name) throws SetupRefusal {
+    ///
+    /// @param site empty for the active site
+    Admission admit(String name, String site) throws SetupRefusal {
         Optional<Member> former = replacedBy(name);
         try {
             if (former.isPresent()) {
                 remove(former.get());
             }
-            MemberReply reply = ask(MemberRequest.add(name));
+            MemberReply reply = ask(MemberRequest.add(name, site));
             Member own =
                     reply.members().all().stream()
                             .filter(one -> one.host().equalsIgnoreCase(name))

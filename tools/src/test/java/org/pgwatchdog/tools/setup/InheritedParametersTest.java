@@ -66,7 +66,7 @@ class InheritedParametersTest {
 
     @Test
     void parametersThatAreNotCopiedAreNamed() throws Exception {
-        var inherited = InheritedParameters.parse(STORED, request(Optional.empty()));
+        var inherited = InheritedParameters.parse(STORED, request(Optional.empty()), false);
 
         assertThat(inherited.note(inherited.values().keySet()).orElseThrow())
                 .contains(": of_a_later_release, on_event_command, replication_user.");
@@ -74,12 +74,14 @@ class InheritedParametersTest {
 
     @Test
     void contradictingOptionAndDamagedFileAreRefused() {
-        assertThatThrownBy(
-                        () -> InheritedParameters.parse(STORED, request(Optional.of("192.0.2.11"))))
+        assertThatThrownBy(() ->
+                        InheritedParameters.parse(
+                                STORED, request(Optional.of("192.0.2.11")), false))
                 .hasMessageContaining(
                         "--vip contradicts the cluster, which has delegate_ip = '192.0.2.10'");
         for (String text : List.of("", "{}", STORED.substring(0, 40))) {
-            assertThatThrownBy(() -> InheritedParameters.parse(text, request(Optional.empty())))
+            assertThatThrownBy(
+                            () -> InheritedParameters.parse(text, request(Optional.empty()), false))
                     .hasMessageContaining("is damaged");
         }
     }
@@ -91,7 +93,7 @@ class InheritedParametersTest {
                         Files.writeString(root.resolve("pgpool.conf"), "port = 9999\n"),
                         Files.writeString(root.resolve("pgwatchdog.conf"), ownLines),
                         Optional.empty(),
-                        InheritedParameters.parse(stored, request));
+                        InheritedParameters.parse(stored, request, false));
         var network = new Host.Network("eth7", InetAddress.ofLiteral("192.0.2.1"), 24);
         var host =
                 new Host(
@@ -123,6 +125,7 @@ class InheritedParametersTest {
                 new ReplicationRequest(true, true, false, Optional.empty(), false, false, true),
                 true,
                 Optional.empty(),
+                "",
                 Optional.empty(),
                 Optional.empty(),
                 new AccessRequest(false, false),
