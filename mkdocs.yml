@@ -46,6 +46,7 @@ nav:
       - failover/safety.md
       - failover/reachability.md
       - failover/two-hosts.md
+      - failover/sites.md
   - Operate:
       - operate/maintenance.md
       - operate/postgresql-configuration.md
@@ -128,3 +129,4 @@ nav:
           - development/adr/0013-a-record-of-the-synchronous-standbys.md
           - development/adr/0014-verified-promotions.md
           - development/adr/0015-stored-members.md
+          - development/adr/0016-sites.md
