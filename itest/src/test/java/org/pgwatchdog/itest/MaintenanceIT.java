@@ -126,7 +126,7 @@ class MaintenanceIT extends ProcedureScenario {
     @Order(6)
     void backendWithPriorityZeroIsPassedOver() {
         cluster.sh(1, "pgwatchdog database switchover --to 0");
-        typeOnAll("failover/replication.md", "or is at another site. On every host:");
+        typeOnAll("failover/replication.md", "instead. On every host:");
         cluster.awaitCluster(0);
         awaitResult(0, "SHOW synchronous_standby_names", "ANY 1 (\"backend1\")");
         assertThat(cluster.status()).contains("never promoted");
