@@ -108,7 +108,7 @@ final class SetupCommand implements Callable<Integer> {
             names = "--site",
             paramLabel = "NAME",
             description =
-                    "With --via: the site of this host; default: the active site. At another site, it does not vote or confirm commits, and has only the addresses that this command gives it (docs/failover/sites.md).")
+                    "With --via: the site of this host; required if the cluster has several. At an inactive site, it does not vote or confirm commits, and has only the addresses that this command gives it (docs/failover/sites.md).")
     private String site = "";
 
     @Option(

@@ -144,6 +144,13 @@ record Sponsor(Endpoint address, PeerAuthentication key, MemberReply cluster, In
     ///
     /// @param site empty for the active site
     Admission admit(String name, String site) throws SetupRefusal {
+        List<String> sites = cluster.members().sites();
+        if (site.isEmpty() && sites.size() > 1) {
+            throw new SetupRefusal(
+                    "the cluster has the sites "
+                            + String.join(", ", sites)
+                            + ". Join with --via, and give the site of this host with --site");
+        }
         Optional<Member> former = replacedBy(name);
         try {
             if (former.isPresent()) {
