@@ -166,13 +166,14 @@ record ForcedQuorum(
     /// The lost hosts may have stored later versions, so the survivors' record no longer proves that a standby has all commits.
     private FullRecord forced(FullRecord current, List<Integer> kept, String recovery) {
         ClusterRecord base = current.base();
-        if (!current.epoch().isStored()) {
-            return current;
-        }
+
         Members latest =
                 current.members().supersedes(exchange.members())
                         ? current.members()
                         : exchange.members();
+        if (!current.epoch().isStored() || kept.stream().noneMatch(latest::has)) {
+            return current;
+        }
         var unprotected =
                 new ClusterRecord(
                         base.version() + SKIPPED_VERSIONS,
