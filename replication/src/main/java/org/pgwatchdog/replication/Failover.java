@@ -403,6 +403,12 @@ final class Failover {
             // The former voters could still elect a leader by themselves.
             return false;
         }
+        // With stored members, a missing majority calls for a forced quorum, and no promotion
+        // bypasses the record.
+        boolean needsRecord = generation > 0;
+        if (needsRecord && record.base().isUnknown()) {
+            return false;
+        }
         FullRecord next = choice.record(names);
         if (next.base().primary() != record.base().primary()) {
             cluster.primaryChanges(record.base().version());
@@ -413,7 +419,7 @@ final class Failover {
         if (stored.equals(next)) {
             use(next, chosen);
             announce(next);
-        } else if (wish.forced() && stored.base().isUnknown()) {
+        } else if (wish.forced() && stored.base().isUnknown() && !needsRecord) {
             use(record, chosen.unstored());
             announce(FullRecord.UNKNOWN);
         } else {
