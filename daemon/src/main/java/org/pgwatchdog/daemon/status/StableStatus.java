@@ -26,6 +26,7 @@ public final class StableStatus {
                     "lagBytes",
                     "lossBytes",
                     "replayMs",
+                    "lagMs",
                     "doneBytes",
                     "totalBytes",
                     "remainingMs",

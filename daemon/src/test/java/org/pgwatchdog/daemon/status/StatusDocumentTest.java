@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
@@ -32,6 +33,8 @@ import org.pgwatchdog.daemon.Samples;
 import org.pgwatchdog.daemon.failover.ReplicationStatus;
 import org.pgwatchdog.lifecheck.detect.Suspicion;
 import org.pgwatchdog.replication.PromotionSummary;
+import org.pgwatchdog.replication.membership.SiteLag;
+import org.pgwatchdog.replication.membership.SiteState;
 import org.pgwatchdog.replication.report.Measurements;
 import org.pgwatchdog.replication.rules.Details;
 import org.pgwatchdog.replication.rules.Forecast;
@@ -363,7 +366,18 @@ class StatusDocumentTest {
                                         4096,
                                         false,
                                         "",
-                                        List.of(pendingRestart("a"), pendingRestart("b"))))));
+                                        List.of(pendingRestart("a"), pendingRestart("b")))),
+                        Set.of(),
+                        false,
+                        Optional.empty(),
+                        List.of(
+                                new SiteState(
+                                        "west",
+                                        "standby",
+                                        List.of(1),
+                                        Optional.of(
+                                                new SiteLag.Amount(8192, Duration.ofSeconds(3))),
+                                        ""))));
     }
 
     private static Forecast.Warning pendingRestart(String cause) {
@@ -378,7 +392,7 @@ class StatusDocumentTest {
         assertThat(json(document).getAsJsonObject("failover").get("successor")).hasToString("1");
         assertThat(StableStatus.of(document.toJson()))
                 .contains("successor")
-                .doesNotContain("lossBytes", "replayMs");
+                .doesNotContain("lossBytes", "replayMs", "lagMs");
         assertThat(metrics(MetricsFormat.OPEN_METRICS, document))
                 .contains(
                         "\npgwatchdog_failover_ready 1\n",
