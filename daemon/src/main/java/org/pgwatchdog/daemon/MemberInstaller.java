@@ -117,7 +117,7 @@ final class MemberInstaller {
                 .changePeers(next.cluster().remotes(), LifecheckWiring.destinationsOf(next));
     }
 
-    /// A primary is terminated at once, because its permit may come from other hosts that were given up.
+    /// A primary is terminated at once, because its permit may come from other hosts that were declared lost.
     private void leave(String reason) throws IOException {
         removal = Optional.of(reason);
         parts.notices().tell("MEMBER_REMOVED", NoticeLevel.WARN, reason);

@@ -118,7 +118,7 @@ public final class LocalMember implements MemberNode {
         return node;
     }
 
-    /// Asks the other hosts for their members, so that a host which was given up learns that before it votes. Blocks, with a limit.
+    /// Asks the other hosts for their members, so that a host that was declared lost learns that before it votes. Blocks, with a limit.
     public void consult(MemberChanges changes) {
         changes.consult();
         boolean _ = Waits.until(ANSWER_MAX, Duration.ofMillis(10), () -> openQuestions.get() == 0);

@@ -139,7 +139,7 @@ public record MemberRequests(LocalMember local, Optional<MemberChanges> changes)
                     .notices()
                     .raise(
                             NoticeLog.FORMER_MEMBER_WROTE,
-                            "the hosts that were given up have had a writable primary after the quorum was forced, as the former member "
+                            "the hosts that were declared lost have had a writable primary after the quorum was forced, as the former member "
                                     + sender
                                     + " reports."
                                     + " It is now fenced, and its data is kept. Save any commits that you need from it before you add the host again");

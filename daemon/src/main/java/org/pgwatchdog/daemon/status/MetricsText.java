@@ -88,7 +88,7 @@ public final class MetricsText {
                 bit(status.hasProblem(NoticeLog.CONFIGURATION_INVALID)));
         metrics.gauge(
                 "former_member_wrote",
-                "1 if a host that force-quorum has given up had a writable primary, until the next reload.",
+                "1 if a host that force-quorum has declared lost had a writable primary, until the next reload.",
                 bit(status.hasProblem(NoticeLog.FORMER_MEMBER_WROTE)));
         metrics.gauge(
                 "clock_seconds",

@@ -45,7 +45,7 @@ public final class NoticeLog {
     /// The code of the notice that this node runs with its last good configuration.
     public static final String CONFIGURATION_INVALID = "CONFIGURATION_INVALID";
 
-    /// The code of the notice that a host which a forced change has given up had a writable primary.
+    /// The code of the notice that a host which a forced change has declared lost had a writable primary.
     public static final String FORMER_MEMBER_WROTE = "FORMER_MEMBER_WROTE";
 
     /// The code of the notice that a file of this host does not list the stored members.

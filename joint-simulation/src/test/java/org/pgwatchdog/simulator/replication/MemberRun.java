@@ -176,7 +176,7 @@ final class MemberRun {
         }
     }
 
-    /// Each simulated host has a fixed number, so a request that another one has overtaken is given up.
+    /// Each simulated host has a fixed number, so a request that another one has overtaken is canceled.
     private static String nameOf(int host, int number) {
         if (number != host) {
             throw new CancellationException("another request came first");

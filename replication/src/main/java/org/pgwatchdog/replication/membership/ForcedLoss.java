@@ -39,7 +39,7 @@ public record ForcedLoss(
         String promoted =
                 "the primary, backend "
                         + record.primary()
-                        + ", is given up, and the most advanced remaining standby is promoted; ";
+                        + ", is treated as lost, and the most advanced remaining standby is promoted; ";
         long elsewhere =
                 record.standbys().stream()
                         .filter(id ->

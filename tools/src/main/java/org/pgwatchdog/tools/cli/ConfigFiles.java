@@ -123,7 +123,7 @@ final class ConfigFiles {
         leaveRootIfUntrusted();
     }
 
-    /// Gives up the privileges of root only if another user can influence the configuration.
+    /// Drops the privileges of root only if another user can influence the configuration.
     void leaveRootIfUntrusted() throws IOException {
         if (!ServiceUser.isRoot()) {
             return;

@@ -47,7 +47,7 @@ record Rejoin(Configuration conf, WatchdogSettings settings) {
         }
         if (LocalDaemon.of(settings).status().isPresent()) {
             throw new SetupRefusal(
-                    "pgwatchdog is running on this host, which is not a member of that cluster. To give up its data, stop pgwatchdog, and repeat this command");
+                    "pgwatchdog is running on this host, which is not a member of that cluster. To replace its data, stop pgwatchdog, and repeat this command");
         }
     }
 
