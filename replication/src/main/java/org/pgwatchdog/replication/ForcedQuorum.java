@@ -128,8 +128,7 @@ record ForcedQuorum(
         Members members = exchange.members();
         for (int id : answering) {
             boolean staysRemote =
-                    databases.isRemote(id)
-                            && !members.siteOf(id).equals(members.siteOf(exchange.node().id()));
+                    databases.isRemote(id) && !members.areAtOneSite(id, exchange.node().id());
             if (!kept.contains(id) && !staysRemote) {
                 throw StepFailure.of("node " + id + " is running; either keep it, or stop it");
             }

@@ -294,10 +294,7 @@ public final class ManagedReplication implements ReplicationAccess, AutoCloseabl
     /// Whether that node is at the same site as this one. Returns at once.
     public boolean isAtThisSite(NodeId other) {
         return cluster.memberNode()
-                .map(own ->
-                        own.installed()
-                                .siteOf(own.id())
-                                .equals(own.installed().siteOf(other.value())))
+                .map(own -> own.installed().areAtOneSite(own.id(), other.value()))
                 .orElse(true);
     }
 

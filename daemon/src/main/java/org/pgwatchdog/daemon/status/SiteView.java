@@ -14,8 +14,7 @@ public final class SiteView {
         if (members.sites().size() < 2) {
             return all;
         }
-        Predicate<NodeId> isNear =
-                id -> members.siteOf(id.value()).equals(members.siteOf(all.local().value()));
+        Predicate<NodeId> isNear = id -> members.areAtOneSite(id.value(), all.local().value());
         return new ClusterSnapshot(
                 all.local(),
                 all.leader().filter(isNear),

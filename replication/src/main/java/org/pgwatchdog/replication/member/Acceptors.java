@@ -44,8 +44,7 @@ public record Acceptors(SortedMap<Integer, RecordMember> byId, Members installed
 
     /// The latest of these copies; empty unless they include a majority at this site, and have the installed members.
     Optional<FullCopy> latestAt(String site, Map<Integer, FullCopy> answers) {
-        Map<Integer, FullCopy> trusted = new TreeMap<>(answers);
-        trusted.values().removeIf(copy -> !isTrusted(copy));
+        Map<Integer, FullCopy> trusted = trustedAmong(answers);
         return FullCopy.latest(trusted.values(), trusted.size())
                 .filter(latest ->
                         latest.record().members().equals(installed)
@@ -59,6 +58,12 @@ public record Acceptors(SortedMap<Integer, RecordMember> byId, Members installed
         return new Acceptors(some, installed);
     }
 
+    private Map<Integer, FullCopy> trustedAmong(Map<Integer, FullCopy> answers) {
+        Map<Integer, FullCopy> trusted = new TreeMap<>(answers);
+        trusted.values().removeIf(copy -> !isTrusted(copy));
+        return trusted;
+    }
+
     /// A blank copy may have been lost, and one from before a forced change may have been written by the lost hosts.
     private boolean isTrusted(FullCopy copy) {
         return copy.supported()
@@ -67,8 +72,7 @@ public record Acceptors(SortedMap<Integer, RecordMember> byId, Members installed
     }
 
     private boolean isConclusive(Map<Integer, FullCopy> answers, FullRecord latest) {
-        Map<Integer, FullCopy> trusted = new TreeMap<>(answers);
-        trusted.values().removeIf(copy -> !isTrusted(copy));
+        Map<Integer, FullCopy> trusted = trustedAmong(answers);
         return !installed.supersedes(latest.members())
                 && isQuorum(answers.size() == size() ? answers : trusted, latest.members());
     }

@@ -96,6 +96,10 @@ public record Members(long generation, int nextId, List<String> recoveries, List
         return find(id).map(Member::site).orElse("");
     }
 
+    public boolean areAtOneSite(int one, int other) {
+        return siteOf(one).equals(siteOf(other));
+    }
+
     /// The site of the voters. During a site switchover, that is the site which takes over.
     public String activeSite() {
         return siteOf(voters().getFirst());

@@ -54,7 +54,7 @@ final class LoadingState extends LocalState.Timed {
     /// Shortens the wait if a majority is there, all active nodes run pgwatchdog, and the others are missing. These get a
     /// moment to start, too.
     private void waitNoLongerThanNeeded() {
-        long here = cluster.remoteVoters().stream().filter(RemoteNode::isActive).count();
+        long here = cluster.activeVoters().size();
         boolean othersAreDown =
                 cluster.remoteVoters().stream()
                         .allMatch(
