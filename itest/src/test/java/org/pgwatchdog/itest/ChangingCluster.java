@@ -2,13 +2,10 @@ package org.pgwatchdog.itest;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.google.gson.JsonParser;
-import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
-import org.pgwatchdog.itest.net.LocalHttp;
 import org.pgwatchdog.itest.net.Safety;
 import org.pgwatchdog.itest.systemd.ManualPage;
 import org.pgwatchdog.tools.client.Status;
@@ -90,15 +87,6 @@ final class ChangingCluster implements AutoCloseable {
         return hosts.type(host, "if " + command + " 2>&1; then false; fi");
     }
 
-    Optional<Status> statusOn(int host) {
-        return LocalHttp.get(
-                        hosts.machine(host).host(),
-                        InstalledCluster.HTTP_PORT,
-                        "/status",
-                        Duration.ofSeconds(10))
-                .map(text -> Status.of(JsonParser.parseString(text)));
-    }
-
     /// Waits until all members vote and are attached, checks all acknowledged rows, and returns the host of the primary.
     int awaitSound() {
         hosts.expect(List.of(), members.last());
@@ -106,7 +94,8 @@ final class ChangingCluster implements AutoCloseable {
                 "the members " + members,
                 () ->
                         members.stream()
-                                .filter(host -> statusOn(host).filter(this::isComplete).isEmpty())
+                                .filter(host ->
+                                        hosts.statusOn(host).filter(this::isComplete).isEmpty())
                                 .findFirst()
                                 .map(host -> "not yet on " + name(host)));
         client.awaitWrite();

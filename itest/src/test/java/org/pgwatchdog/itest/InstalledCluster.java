@@ -289,11 +289,18 @@ final class InstalledCluster implements AutoCloseable {
         return machine(observer).run("pgwatchdog", "status").output();
     }
 
-    /// The backends as the observing host sees them; empty if it does not answer. This starts no process, unlike [#status].
+    /// A page of a host's daemon; empty if it does not answer. This starts no process, unlike [#status].
+    Optional<String> page(int id, String path) {
+        return LocalHttp.get(machine(id).host(), HTTP_PORT, path, Duration.ofSeconds(10));
+    }
+
+    Optional<Status> statusOn(int id) {
+        return page(id, "/status").map(text -> Status.of(JsonParser.parseString(text)));
+    }
+
+    /// The backends as the observing host sees them; empty if it does not answer.
     private List<Status.Backend> backendsSeen() {
-        return LocalHttp.get(machine(observer).host(), HTTP_PORT, "/status", Duration.ofSeconds(10))
-                .map(text -> Status.of(JsonParser.parseString(text)).backends())
-                .orElse(List.of());
+        return statusOn(observer).map(Status::backends).orElse(List.of());
     }
 
     private Optional<Integer> primarySeen() {

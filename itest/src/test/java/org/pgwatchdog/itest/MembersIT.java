@@ -170,7 +170,7 @@ class MembersIT {
                 hosts.sql(0, "INSERT INTO written VALUES (-1)");
                 hosts.sh(2, "nft delete table ip cut");
                 List.of(0, 1).forEach(cluster::awaitShutOut);
-                assertThat(cluster.statusOn(2).orElseThrow().problemCodes())
+                assertThat(hosts.statusOn(2).orElseThrow().problemCodes())
                         .contains("FORMER_MEMBER_WROTE");
                 hosts.sh(0, "systemctl restart postgresql@15-main");
                 assertThat(hosts.sql(0, "SELECT n, pg_is_in_recovery() FROM written WHERE n = -1"))

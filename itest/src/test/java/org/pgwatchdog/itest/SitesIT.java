@@ -207,7 +207,7 @@ class SitesIT {
                                         !one.ready()
                                                 && Objects.requireNonNullElse(one.lagMs(), 0L)
                                                         > 0));
-        assertThat(sites.get(0, "/metrics").orElseThrow())
+        assertThat(sites.hosts.page(0, "/metrics").orElseThrow())
                 .contains(
                         "pgwatchdog_site_ready{site=\"west\"} 0",
                         "pgwatchdog_site_lag_seconds{site=\"west\"}");

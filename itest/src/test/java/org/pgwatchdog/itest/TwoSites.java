@@ -2,9 +2,7 @@ package org.pgwatchdog.itest;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.google.gson.JsonParser;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -13,7 +11,6 @@ import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import org.pgwatchdog.itest.net.LocalHttp;
 import org.pgwatchdog.itest.net.Safety;
 import org.pgwatchdog.itest.net.SiteLink;
 import org.pgwatchdog.itest.systemd.ManualPage;
@@ -61,24 +58,12 @@ final class TwoSites implements AutoCloseable {
                 .replace("198.51.100.10", westAddress);
     }
 
-    Optional<Status> statusOn(int host) {
-        return get(host, "/status").map(text -> Status.of(JsonParser.parseString(text)));
-    }
-
-    Optional<String> get(int host, String path) {
-        return LocalHttp.get(
-                hosts.machine(host).host(),
-                InstalledCluster.HTTP_PORT,
-                path,
-                Duration.ofSeconds(10));
-    }
-
     void await(String what, int host, Predicate<Status> condition) {
         hosts.expect(List.of(), host);
         hosts.await(
                 what,
                 () ->
-                        statusOn(host).filter(condition).isPresent()
+                        hosts.statusOn(host).filter(condition).isPresent()
                                 ? Optional.empty()
                                 : Optional.of("not yet"));
     }
