@@ -79,7 +79,7 @@ class HostChangesIT extends ProcedureScenario {
         assertUndisturbed(session, List.of(0, 1, 2));
     }
 
-    /// In CI, [ConfigurationIT] replaces a host.
+    /// In CI, [ConfigurationIT] replaces a host, and the next step changes the list of nodes.
     @Tag("night")
     @Test
     @Order(3)
@@ -104,8 +104,7 @@ class HostChangesIT extends ProcedureScenario {
         assertThat(cluster.status()).contains("pg4:9000", "pg4:5432").doesNotContain("pg3:9000");
     }
 
-    /// If the previous test has left the name `pg3` unused, the page's last two names change places. In CI, [MembersIT] adds a host.
-    @Tag("night")
+    /// If the previous test has left the name `pg3` unused, the page's last two names change places.
     @Test
     @Order(4)
     void fourthHostIsAddedAndCanServeClients() {
