@@ -644,7 +644,6 @@ final class Checker {
                 > 1;
     }
 
-    /// Whether the timeline of its log has a number that was given twice.
     /// Whether the history files of two servers name the same timeline and switch point for different WAL.
     private boolean descendFromTwins(SimPostgres database, SimPostgres primary) {
         return branches.stream()
@@ -656,6 +655,7 @@ final class Checker {
                                         other.number == own.number && other.fork == own.fork));
     }
 
+    /// Whether the timeline of its log has a number that was given twice.
     private boolean isTwin(SimPostgres database) {
         return branches.stream().filter(one -> one.number == database.branch.number).count() > 1;
     }
