@@ -19,6 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.parallel.Isolated;
+import org.pgwatchdog.command.time.Task;
 import org.pgwatchdog.itest.net.AddressEvents;
 import org.pgwatchdog.itest.net.Await;
 import org.pgwatchdog.itest.net.Command;
@@ -170,22 +171,11 @@ class RestartedServiceIT {
         LocalDateTime begun = LocalDateTime.now();
         try (Socket session =
                 hosts.client().call(Command.PATIENCE, () -> new Socket(hosts.vip(), POOL))) {
-            List<String> before =
-                    machines.stream()
-                            .map(one -> one.property(ShippedUnit.NAME, "InvocationID"))
-                            .toList();
-            machines.forEach(one ->
-                    one.run("systemctl", "try-restart", "--no-block", ShippedUnit.NAME).orThrow());
-            for (SystemdHost one : machines) {
-                Await.untilTrue(
-                        one + " has restarted",
-                        START,
-                        () ->
-                                !before.contains(one.property(ShippedUnit.NAME, "InvocationID"))
-                                        && one.property(ShippedUnit.NAME, "ActiveState")
-                                                .equals("active"));
-            }
+            List<String> before = invocations();
 
+            Task.each("restart", List.of(0, 1, 2), NODES, this::restart).forEach(Command::orThrow);
+
+            assertThat(invocations()).doesNotContainAnyElementsOf(before);
             assertThat(answers(session, 1)).as(() -> journal(leader)).isTrue();
         }
         assertThat(events.get(leader).first(false, begun)).as(() -> journal(leader)).isEmpty();
@@ -222,6 +212,12 @@ class RestartedServiceIT {
 
     private Command restart(int id) {
         return machines.get(id).run(START, "systemctl", "restart", ShippedUnit.NAME);
+    }
+
+    private List<String> invocations() {
+        return machines.stream()
+                .map(one -> one.property(ShippedUnit.NAME, "InvocationID"))
+                .toList();
     }
 
     private static boolean answers(Socket session, int word) {

@@ -43,11 +43,13 @@ final class ExitRequests {
         expectedExits++;
     }
 
+    /// If there are too many exits, the result includes the announced ones, because nothing shows which those are.
     synchronized List<Exit> unrequested(List<Exit> exits) {
-        return exits.stream()
-                .filter(exit -> exit.stopJob().filter(this::isDuringCommand).isEmpty())
-                .skip(expectedExits)
-                .toList();
+        List<Exit> others =
+                exits.stream()
+                        .filter(exit -> exit.stopJob().filter(this::isDuringCommand).isEmpty())
+                        .toList();
+        return others.size() > expectedExits ? others : List.of();
     }
 
     private synchronized void add(Span span) {
