@@ -10,12 +10,12 @@ import org.pgwatchdog.core.event.Event;
 import org.pgwatchdog.core.model.MonotonicTime;
 
 /// Permits only the primary of the cluster record (docs/development/invariants.md). The core does not store that record, so it asks its
-/// driver after each election, and whenever another server runs as a primary.
+/// driver after each election, whenever another server runs as a primary, and until it knows the result of a failover's write.
 public final class RecordedHolder implements HolderRule {
     /// The pause before an open question is repeated.
     private static final Duration RETRY = Duration.ofMillis(250);
 
-    /// How often the leader asks while the cluster has no usable record.
+    /// How often the leader asks while the cluster has no usable record, or the result of a write is unknown.
     private static final Duration POLL = Duration.ofSeconds(2);
 
     /// How long a new leader grants no permit while the record cannot be read. No failover could provide another primary in that state.
@@ -42,6 +42,9 @@ public final class RecordedHolder implements HolderRule {
     private MonotonicTime awaitedUntil = MonotonicTime.NEVER;
     private MonotonicTime askFrom = MonotonicTime.ZERO;
 
+    /// When to ask whether a failover has replaced [#version]. Its write can take effect after it has ended, so only a later version is an answer.
+    private MonotonicTime writeCheck = MonotonicTime.NEVER;
+
     RecordedHolder(ClusterState cluster, PrimaryPermits permits) {
         this.cluster = cluster;
         this.permits = permits;
@@ -56,6 +59,7 @@ public final class RecordedHolder implements HolderRule {
         primary = NONE;
         awaitedUntil = MonotonicTime.NEVER;
         askFrom = MonotonicTime.ZERO;
+        writeCheck = MonotonicTime.NEVER;
     }
 
     /// A leader without a majority cannot read the record, so that time does not count toward its patience.
@@ -90,10 +94,14 @@ public final class RecordedHolder implements HolderRule {
                 !read
                         || outdated
                         || primary == NONE
+                        || cluster.now().hasReached(writeCheck)
                         || running.stream().anyMatch(id -> id != primary && !rejected.contains(id));
         if (isOpen && cluster.now().hasReached(askFrom)) {
             awaitedUntil = awaitedUntil.earlierOf(cluster.now().plus(PATIENCE));
             askFrom = cluster.now().plus(applies() ? RETRY : POLL);
+            if (cluster.now().hasReached(writeCheck)) {
+                writeCheck = cluster.now().plus(POLL);
+            }
             cluster.out().add(new Effect.ReadRecord(cluster.lease().electedTerm(), !read, running));
         }
     }
@@ -105,6 +113,11 @@ public final class RecordedHolder implements HolderRule {
         read |= isAnswer;
         outdated &= !isAnswer;
         if (news.version() >= version) {
+            if (news.primary() == Event.PrimaryRecorded.CHANGING) {
+                writeCheck = cluster.now().plus(POLL);
+            } else if (news.version() > version) {
+                writeCheck = MonotonicTime.NEVER;
+            }
             version = news.version();
             primary = news.primary();
             rejected.addAll(isAnswer ? news.rejected() : List.of());

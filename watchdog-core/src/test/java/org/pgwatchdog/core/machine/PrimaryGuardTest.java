@@ -253,6 +253,27 @@ final class PrimaryGuardTest {
     }
 
     @Test
+    void aLeaderAsksForTheRecordUntilItKnowsTheResultOfAFailoversWrite() {
+        SoloNode leader = leaderWithoutPrimary(false, true);
+        GuardedDatabases standby = new GuardedDatabases(List.of(2), List.of(), List.of());
+        assertThat(allowedDuring(leader, 12, running(1, 4), standby)).isEmpty();
+        var unchanged = new Event.PrimaryRecorded(leader.snapshot().term(), 7, 1, List.of());
+        leader.happen(unchanged);
+        leader.happen(new Event.PrimaryRecorded(0, 7, Event.PrimaryRecorded.CHANGING, List.of()));
+
+        for (int answers = 0; answers < 2; answers++) {
+            leader.happen(unchanged);
+            assertThat(effectsDuring(leader, 6, running(1, 4), standby))
+                    .as("SAFETY: the write can still take effect")
+                    .hasAtLeastOneElementOfType(Effect.ReadRecord.class);
+        }
+
+        leader.happen(new Event.PrimaryRecorded(leader.snapshot().term(), 8, 1, List.of()));
+        assertThat(effectsDuring(leader, 6, running(1, 4), standby))
+                .doesNotHaveAnyElementsOfTypes(Effect.ReadRecord.class);
+    }
+
+    @Test
     void aLeaderThatCannotReadTheRecordPermitsTheRunningPrimaryInTheEnd() {
         SoloNode leader = leaderWithoutPrimary(false, true);
         GuardedDatabases standby = new GuardedDatabases(List.of(2), List.of(), List.of());
@@ -313,6 +334,14 @@ final class PrimaryGuardTest {
     /// The permits that the leader grants while nodes 1 and 2 answer this many beacons.
     private static Stream<PrimaryPermit> permitsDuring(
             SoloNode leader, int beacons, GuardedDatabases... databases) {
+        return effectsDuring(leader, beacons, databases).stream()
+                .flatMap(effect ->
+                        Stream.concat(
+                                permitFor(1, effect).stream(), permitFor(2, effect).stream()));
+    }
+
+    private static List<Effect> effectsDuring(
+            SoloNode leader, int beacons, GuardedDatabases... databases) {
         List<Effect> effects = new ArrayList<>();
         for (int beacon = 0; beacon < beacons; beacon++) {
             for (int id = 1; id <= databases.length; id++) {
@@ -323,10 +352,7 @@ final class PrimaryGuardTest {
             }
             effects.addAll(leader.pass(Duration.ofMillis(500)));
         }
-        return effects.stream()
-                .flatMap(effect ->
-                        Stream.concat(
-                                permitFor(1, effect).stream(), permitFor(2, effect).stream()));
+        return effects;
     }
 
     private static NodeInfo guarding(int id, WatchdogState state, GuardedDatabases databases) {
