@@ -219,6 +219,7 @@ public record ReplicationStatus(
         return new JsonOut()
                 .put("ready", forecast.isReady())
                 .put("verdict", word(Verdict.of(forecast)))
+                .put("pending", forecast.isPending())
                 .put("successor", forecast.successor() >= 0 ? forecast.successor() : null)
                 .put("lossBytes", forecast.lossBytes())
                 .put("replayMs", forecast.replayTime().toMillis())

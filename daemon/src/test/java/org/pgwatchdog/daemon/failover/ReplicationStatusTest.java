@@ -63,7 +63,17 @@ class ReplicationStatusTest {
     void aReadyForecastNamesTheSuccessor() {
         assertJson(
                 new Forecast(0, 1, 16, true, "", List.of(), false, Duration.ofMinutes(2)),
-                "{ready:true,verdict:ready,successor:1,lossBytes:16,replayMs:120000,synchronous:true,obstacle:null,warnings:[]}");
+                "{ready:true,verdict:ready,pending:false,successor:1,lossBytes:16,replayMs:120000,synchronous:true,obstacle:null,warnings:[]}");
+    }
+
+    @Test
+    void checksInProgressAreMarked() {
+        var forecast = new Forecast(0, 1, 0, true, Forecast.PENDING, List.of(), true);
+
+        assertJson(
+                forecast,
+                "{ready:false,verdict:unknown,pending:true,successor:1,lossBytes:0,replayMs:0,synchronous:true,obstacle:'%s',warnings:[]}"
+                        .formatted(Forecast.PENDING));
     }
 
     @Test
@@ -74,7 +84,7 @@ class ReplicationStatusTest {
                 new Forecast(0, 1, 0, false, "", List.of(new Forecast.Warning(1, trouble)))
                         .blockedBy("e\rf"),
                 """
-                {ready:false,verdict:'not-possible',successor:null,lossBytes:0,replayMs:0,synchronous:false,obstacle:'e?f',
+                {ready:false,verdict:'not-possible',pending:false,successor:null,lossBytes:0,replayMs:0,synchronous:false,obstacle:'e?f',
                  warnings:[{backend:1,code:'replay-paused',cause:'a?b',remedy:'c?d'}]}
                 """);
     }

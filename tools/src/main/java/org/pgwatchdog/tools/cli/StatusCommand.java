@@ -12,7 +12,6 @@ import org.pgwatchdog.daemon.control.ControlAnswer;
 import org.pgwatchdog.daemon.control.ControlClient;
 import org.pgwatchdog.daemon.control.ControlRequest;
 import org.pgwatchdog.daemon.status.HistoryEntry;
-import org.pgwatchdog.replication.rules.Forecast;
 import org.pgwatchdog.tools.client.Status;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -89,8 +88,7 @@ final class StatusCommand extends DaemonCommand {
         Status status = Status.of(answer.data());
         Status.Clients clients = status.clients();
         Status.Failover failover = status.failover();
-        return (clients != null && clients.pending())
-                || (failover != null && Forecast.PENDING.equals(failover.obstacle()));
+        return (clients != null && clients.pending()) || (failover != null && failover.pending());
     }
 
     private String text(Status status) throws IOException, BadConfiguration {

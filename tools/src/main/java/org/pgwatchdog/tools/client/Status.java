@@ -376,6 +376,7 @@ public record Status(
     public record Failover(
             boolean ready,
             @Nullable String verdict,
+            boolean pending,
             @Nullable Integer successor,
             long lossBytes,
             long replayMs,
