@@ -47,7 +47,7 @@ final class SimHost extends SimulatedHost<NodeLife> {
     }
 
     boolean leads() {
-        return state().equals(Optional.of(WatchdogState.LEADER));
+        return state().orElse(null) == WatchdogState.LEADER;
     }
 
     /// Whether the process takes the cluster for paused.

@@ -1,5 +1,6 @@
 package org.pgwatchdog.replication.membership;
 
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
@@ -49,7 +50,12 @@ public record Members(long generation, int nextId, List<String> recoveries, List
     }
 
     public Optional<Member> find(int id) {
-        return all.stream().filter(one -> one.id() == id).findFirst();
+        for (Member one : all) {
+            if (one.id() == id) {
+                return Optional.of(one);
+            }
+        }
+        return Optional.empty();
     }
 
     public boolean has(int id) {
@@ -58,7 +64,13 @@ public record Members(long generation, int nextId, List<String> recoveries, List
 
     /// The numbers of the members that meet a condition.
     public List<Integer> ids(Predicate<Member> condition) {
-        return all.stream().filter(condition).map(Member::id).toList();
+        List<Integer> ids = new ArrayList<>(all.size());
+        for (Member one : all) {
+            if (condition.test(one)) {
+                ids.add(one.id());
+            }
+        }
+        return List.copyOf(ids);
     }
 
     public List<Integer> voters() {
@@ -83,7 +95,7 @@ public record Members(long generation, int nextId, List<String> recoveries, List
 
     /// Whether this is the number of a member in that stage.
     public boolean is(int id, Stage stage) {
-        return all.stream().anyMatch(one -> one.id() == id && one.is(stage));
+        return find(id).filter(one -> one.is(stage)).isPresent();
     }
 
     /// The names of the sites, in the order of their first members.
@@ -112,8 +124,15 @@ public record Members(long generation, int nextId, List<String> recoveries, List
 
     /// Whether these include more than half of the members at a site.
     public boolean isMajorityAt(String site, Collection<Integer> ids) {
-        List<Integer> there = ids(one -> one.isAt(site));
-        return there.stream().filter(ids::contains).count() * 2 > there.size();
+        return isMajorityOf(ids(one -> one.isAt(site)), ids);
+    }
+
+    private static boolean isMajorityOf(List<Integer> voters, Collection<Integer> ids) {
+        int votes = 0;
+        for (Integer voter : voters) {
+            votes += ids.contains(voter) ? 1 : 0;
+        }
+        return votes * 2 > voters.size();
     }
 
     /// The members that the record may name together with this primary.
@@ -141,9 +160,7 @@ public record Members(long generation, int nextId, List<String> recoveries, List
 
     /// Whether these members can decide for the cluster.
     public boolean isQuorum(Collection<Integer> ids) {
-        return Stream.of(voters(), formerVoters())
-                .allMatch(voters ->
-                        voters.stream().filter(ids::contains).count() * 2 > voters.size());
+        return isMajorityOf(voters(), ids) && isMajorityOf(formerVoters(), ids);
     }
 
     /// Whether these members have replaced the others. A forced change replaces all that the lost hosts have decided among themselves.
