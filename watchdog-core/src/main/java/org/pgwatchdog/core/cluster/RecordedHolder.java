@@ -18,6 +18,9 @@ public final class RecordedHolder implements HolderRule {
     /// How often the leader asks while the cluster has no usable record, or the result of a write is unknown.
     private static final Duration POLL = Duration.ofSeconds(2);
 
+    /// How long a version justifies a permit while a write may have replaced it: the pause between two reads, and the time limit of one.
+    private static final Duration UNSETTLED_MAX = Duration.ofSeconds(4);
+
     /// How long a new leader grants no permit while the record cannot be read. No failover could provide another primary in that state.
     private static final Duration PATIENCE = Duration.ofSeconds(10);
 
@@ -42,8 +45,8 @@ public final class RecordedHolder implements HolderRule {
     private MonotonicTime awaitedUntil = MonotonicTime.NEVER;
     private MonotonicTime askFrom = MonotonicTime.ZERO;
 
-    /// When to ask whether a failover has replaced [#version]. Its write can take effect after it has ended, so only a later version is an answer.
-    private MonotonicTime writeCheck = MonotonicTime.NEVER;
+    /// When [#version] was last seen after a failover had begun to replace it. That write can take effect at any time, until a later version exists.
+    private MonotonicTime unsettledAt = MonotonicTime.NEVER;
 
     RecordedHolder(ClusterState cluster, PrimaryPermits permits) {
         this.cluster = cluster;
@@ -59,7 +62,7 @@ public final class RecordedHolder implements HolderRule {
         primary = NONE;
         awaitedUntil = MonotonicTime.NEVER;
         askFrom = MonotonicTime.ZERO;
-        writeCheck = MonotonicTime.NEVER;
+        unsettledAt = MonotonicTime.NEVER;
     }
 
     /// A leader without a majority cannot read the record, so that time does not count toward its patience.
@@ -94,16 +97,17 @@ public final class RecordedHolder implements HolderRule {
                 !read
                         || outdated
                         || primary == NONE
-                        || cluster.now().hasReached(writeCheck)
+                        || isUnsettledFor(POLL)
                         || running.stream().anyMatch(id -> id != primary && !rejected.contains(id));
         if (isOpen && cluster.now().hasReached(askFrom)) {
             awaitedUntil = awaitedUntil.earlierOf(cluster.now().plus(PATIENCE));
             askFrom = cluster.now().plus(applies() ? RETRY : POLL);
-            if (cluster.now().hasReached(writeCheck)) {
-                writeCheck = cluster.now().plus(POLL);
-            }
             cluster.out().add(new Effect.ReadRecord(cluster.lease().electedTerm(), !read, running));
         }
+    }
+
+    private boolean isUnsettledFor(Duration time) {
+        return cluster.now().hasReached(unsettledAt.plus(time));
     }
 
     /// Handles what the driver has read or written.
@@ -113,11 +117,10 @@ public final class RecordedHolder implements HolderRule {
         read |= isAnswer;
         outdated &= !isAnswer;
         if (news.version() >= version) {
-            if (news.primary() == Event.PrimaryRecorded.CHANGING) {
-                writeCheck = cluster.now().plus(POLL);
-            } else if (news.version() > version) {
-                writeCheck = MonotonicTime.NEVER;
-            }
+            boolean isUnsettled =
+                    news.primary() == Event.PrimaryRecorded.CHANGING
+                            || (news.version() == version && !unsettledAt.isNever());
+            unsettledAt = isUnsettled ? cluster.now() : MonotonicTime.NEVER;
             version = news.version();
             primary = news.primary();
             rejected.addAll(isAnswer ? news.rejected() : List.of());
@@ -156,6 +159,7 @@ public final class RecordedHolder implements HolderRule {
     public boolean isAllowed(int backend) {
         return backend == primary
                 && backend == permits.holder()
+                && !isUnsettledFor(UNSETTLED_MAX)
                 && (backend != permits.replaced() || permits.isStopping());
     }
 

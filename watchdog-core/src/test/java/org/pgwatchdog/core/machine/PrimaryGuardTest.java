@@ -268,7 +268,13 @@ final class PrimaryGuardTest {
                     .hasAtLeastOneElementOfType(Effect.ReadRecord.class);
         }
 
+        assertThat(allowedDuring(leader, 3, running(1, 4), standby)).containsOnly(1);
+        assertThat(allowedDuring(leader, 4, running(1, 4), standby))
+                .as("SAFETY: the record cannot be read")
+                .isEmpty();
+
         leader.happen(new Event.PrimaryRecorded(leader.snapshot().term(), 8, 1, List.of()));
+        assertThat(allowedDuring(leader, 2, running(1, 4), standby)).containsOnly(1);
         assertThat(effectsDuring(leader, 6, running(1, 4), standby))
                 .doesNotHaveAnyElementsOfTypes(Effect.ReadRecord.class);
     }
