@@ -233,6 +233,7 @@ final class StandbySupervisor implements AutoCloseable {
         }
         boolean maintenance = cluster.isInMaintenance();
         upkeep.maintenanceIs(maintenance);
+        upkeep.aloneIs(databases.roster().members().hasOnlyVoter(backend));
         Upkeep.Step step =
                 upkeep.next(Polling.since(started), view, own, source.report(), source.history());
         publish();

@@ -137,6 +137,26 @@ final class MemberScenariosTest extends ScenarioFixture {
                 .startsWith(MemberRun.FORMER_MEMBER);
     }
 
+    @Test
+    void aLoneHostWaitsForNoOtherOneAfterAPowerFailure() {
+        Runnable scenario =
+                () -> {
+                    List.of(b, c).forEach(world.faults::powerOff);
+                    run.pass(FAILOVER);
+                    operator.force(List.of(a));
+                    world.faults.powerOff(a);
+                    run.pass(1000);
+                    world.faults.powerOn(a);
+                    long boot = world.now();
+
+                    run.passUntil(a::isPrimary);
+
+                    assertThat(world.now() - boot).isLessThan(7000);
+                };
+
+        assertThat(play(Mutant.NONE, scenario)).isEmpty();
+    }
+
     private String refusalOf(MemberRun.Command command) {
         CompletableFuture<String> result = operator.orderLeader("command", command);
         run.passUntil(result::isDone);

@@ -83,6 +83,11 @@ public record Members(long generation, int nextId, List<String> recoveries, List
                 !one.is(Stage.JOINING) && !one.is(Stage.GAINING_VOTE) && !one.is(Stage.REMOTE));
     }
 
+    /// Whether the members are stored, and only this one has a vote.
+    public boolean hasOnlyVoter(int id) {
+        return isStored() && voters().equals(List.of(id));
+    }
+
     /// Whether the voters are changing, so that two majorities must agree.
     public boolean isJoint() {
         return !voters().equals(formerVoters());

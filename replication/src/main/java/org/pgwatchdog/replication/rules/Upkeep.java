@@ -62,6 +62,7 @@ public final class Upkeep {
     private Trouble trouble = Trouble.NONE;
     private Duration now = Duration.ZERO;
     private boolean maintenance;
+    private boolean alone;
     private ClusterRecord record = ClusterRecord.NONE;
     private Promotions promotions = Promotions.NONE;
     private List<String> permanentSlots = List.of();
@@ -166,6 +167,11 @@ public final class Upkeep {
     /// Sets whether the node is in maintenance mode.
     public void maintenanceIs(boolean on) {
         maintenance = on;
+    }
+
+    /// Sets whether this server is the only one that could be the primary, so that no failover can replace it.
+    public void aloneIs(boolean only) {
+        alone = only;
     }
 
     /// Whether [#next] needs the primary's report. The report is needed once for each new primary. After that it is not
@@ -331,7 +337,7 @@ public final class Upkeep {
             case STOPPED -> stopped();
             case CRASHED_PRIMARY ->
                     primary == backend || primary < 0
-                            ? after(RESTART_OF_PRIMARY, Step.START_HELD_BACK)
+                            ? after(alone ? RESTART : RESTART_OF_PRIMARY, Step.START_HELD_BACK)
                             : after(RESTART, startOfFormerPrimary(own, source));
             case CRASHED_STANDBY ->
                     after(primary == backend ? RESTART_OF_REPLACED : RESTART, Step.START);

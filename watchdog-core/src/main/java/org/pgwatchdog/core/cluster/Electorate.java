@@ -58,6 +58,11 @@ public final class Electorate {
         return stored == null || stored.voters().contains(node);
     }
 
+    /// Whether the stored members give no other node a vote.
+    public boolean isAlone() {
+        return isStored() && cluster.remoteVoters().isEmpty();
+    }
+
     /// Whether two sets of voters must agree.
     boolean isJoint() {
         return stored != null && !stored.voters().equals(stored.formerVoters());

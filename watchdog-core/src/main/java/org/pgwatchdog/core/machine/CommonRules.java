@@ -90,6 +90,7 @@ final class CommonRules {
                     Signal.RemoteNodeLost _,
                     Signal.RemoteNodeFound _,
                     Signal.QuorumChanged _,
+                    Signal.MembersChanged _,
                     Signal.AddressAssigned _,
                     Signal.ReloadRequired _,
                     Signal.RemoteLostUs _,

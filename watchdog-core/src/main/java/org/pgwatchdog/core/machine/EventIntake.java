@@ -42,13 +42,11 @@ final class EventIntake {
         this.operator = new OperatorRequests(cluster, signals, pauses);
     }
 
-    /// Handles one event, except the first one, [Event.DeadlineReached] and [Event.MembersChanged], which [Machine] handles.
+    /// Handles one event, except the first one and [Event.DeadlineReached], which [Machine] handles.
     void accept(Event event) {
         switch (event) {
-            case Event.Started _,
-                    Event.Resumed _,
-                    Event.DeadlineReached _,
-                    Event.MembersChanged _ -> {}
+            case Event.Started _, Event.Resumed _, Event.DeadlineReached _ -> {}
+            case Event.MembersChanged _ -> signals.add(new Signal.MembersChanged());
             case Event.LinkOpened(var peer) -> linkOpened(cluster.remote(peer));
             case Event.PeerAccepted(var peer, var id, var info) ->
                     peerAccepted(cluster.remote(peer), id, info);

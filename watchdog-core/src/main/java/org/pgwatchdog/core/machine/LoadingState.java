@@ -33,6 +33,8 @@ final class LoadingState extends LocalState.Timed {
     Next on(Signal signal) {
         return switch (signal) {
             case Signal.Timeout _ -> rules.startOver();
+            case Signal.MembersChanged _ ->
+                    cluster.electorate().isAlone() ? rules.startOver() : Next.stay();
             case Signal.PeerAdmitted _ -> {
                 waitNoLongerThanNeeded();
                 yield everybodyIsHere() ? rules.startOver() : Next.stay();

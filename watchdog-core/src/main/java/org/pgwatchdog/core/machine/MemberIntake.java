@@ -17,7 +17,7 @@ final class MemberIntake {
         return switch (event) {
             case Event.MembersChanged next -> {
                 apply(next, cluster, intake);
-                yield true;
+                yield false;
             }
             case Event.LinkOpened(var peer) -> turnsAway(peer, cluster);
             case Event.PeerAccepted(var peer, _, _) -> turnsAway(peer, cluster);

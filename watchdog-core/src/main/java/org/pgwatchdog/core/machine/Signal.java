@@ -39,6 +39,9 @@ sealed interface Signal {
     /// The local leader's quorum changed.
     record QuorumChanged() implements Signal {}
 
+    /// The node has adopted stored members, as it does right after its start.
+    record MembersChanged() implements Signal {}
+
     /// An address was assigned to the host.
     record AddressAssigned() implements Signal {}
 
