@@ -26,6 +26,9 @@ final class MemberRun {
     /// The time limit for a change without faults. It includes the pause after a failed base backup.
     private static final long CHANGE = 800_000;
 
+    /// A cluster that has rightly had no primary for this long needs an operator, so the change cannot end.
+    private static final long LASTING_WAIT = 120_000;
+
     final World world;
     final JointRun run;
 
@@ -289,6 +292,7 @@ final class MemberRun {
     /// Waits until no member is joining or leaving, and then switches off the removed hosts.
     void awaitCompletion() {
         long limit = world.now() + CHANGE;
+        long ableAt = world.now();
         do {
             if (world.now() > limit) {
                 throw new Checker.Complaint(
@@ -304,7 +308,8 @@ final class MemberRun {
             if (ids().stream().anyMatch(id -> !world.hosts.get(id).installed)) {
                 add();
             }
-        } while (!world.checker.lastMembers().isComplete() && !run.mustWait());
+            ableAt = run.mustWait() ? ableAt : world.now();
+        } while (!world.checker.lastMembers().isComplete() && world.now() - ableAt < LASTING_WAIT);
         run.pass(5000);
         world.databases.stream()
                 .filter(one -> one.host.installed && !ids().contains(one.id))
