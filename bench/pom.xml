@@ -20,9 +20,10 @@
   <dependencies>
     <dependency><groupId>org.pgwatchdog</groupId><artifactId>tools</artifactId></dependency>
     <dependency><groupId>org.openjdk.jmh</groupId><artifactId>jmh-core</artifactId></dependency>
-    <!-- For bench/run failover and aws, which run programs of itest's. -->
+    <!-- For bench/run failover, members and aws, which run programs of itest's. -->
     <dependency><groupId>org.pgwatchdog</groupId><artifactId>aws-standin</artifactId><scope>runtime</scope></dependency>
     <dependency><groupId>com.google.code.gson</groupId><artifactId>gson</artifactId><scope>runtime</scope></dependency>
+    <dependency><groupId>org.assertj</groupId><artifactId>assertj-core</artifactId><scope>runtime</scope></dependency>
   </dependencies>
 
   <build>

@@ -25,7 +25,7 @@ final class TwoSites implements AutoCloseable {
     final SiteLink link;
     final RowWriter client;
     final List<Integer> west;
-    private final String westAddress;
+    final String westAddress;
 
     /// @param hosts a running cluster of three hosts, and further hosts with an empty database
     TwoSites(InstalledCluster hosts, Path directory) {

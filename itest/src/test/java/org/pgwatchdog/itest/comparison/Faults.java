@@ -1,12 +1,13 @@
 package org.pgwatchdog.itest.comparison;
 
+import static org.pgwatchdog.itest.comparison.Writers.longestPause;
+
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
-import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.pgwatchdog.itest.comparison.Writers.Commit;
 import org.pgwatchdog.itest.net.Await;
@@ -242,22 +243,6 @@ PGOPTIONS='-c statement_timeout=45s' setsid -w runuser -u postgres -- pgbench -n
         }
         Await.elapse(AFTERWARDS);
         return longestPause(writers.commits(), begin, System.nanoTime());
-    }
-
-    /// The longest time without an acknowledged commit between these moments, in seconds.
-    private static double longestPause(List<Commit> commits, long begin, long end) {
-        long[] times =
-                LongStream.concat(
-                                LongStream.of(0, end - begin),
-                                commits.stream().mapToLong(commit -> commit.time() - begin))
-                        .filter(time -> time >= 0 && time <= end - begin)
-                        .sorted()
-                        .toArray();
-        long longest = 0;
-        for (int i = 1; i < times.length; i++) {
-            longest = Math.max(longest, times[i] - times[i - 1]);
-        }
-        return longest / 1e9;
     }
 
     /// The acknowledged rows that the cluster lacks once all hosts replicate again.

@@ -13,12 +13,13 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
+import java.util.stream.LongStream;
 import org.pgwatchdog.itest.net.Netns;
 
 /// Clients that insert numbered rows into the table `written` until they are closed, and record what happens. Four of them keep
 /// their sessions. In addition, a new connection inserts one row every 250 ms. These do not wait for each other, so the measured
 /// pause does not depend on how long a client waits for a failed host. Times are those of [System#nanoTime].
-final class Writers implements AutoCloseable {
+public final class Writers implements AutoCloseable {
     private static final int SESSIONS = 4;
     private static final Duration BETWEEN_ROWS = Duration.ofMillis(100);
     private static final Duration BETWEEN_CONNECTIONS = Duration.ofMillis(250);
@@ -43,9 +44,9 @@ final class Writers implements AutoCloseable {
     private volatile boolean closed;
 
     /// An acknowledged commit.
-    record Commit(long row, long time, String postmaster) {}
+    public record Commit(long row, long time, String postmaster) {}
 
-    Writers(Netns client, String address, int port) {
+    public Writers(Netns client, String address, int port) {
         this.port = port;
         this.address = address;
         this.threads =
@@ -113,8 +114,24 @@ final class Writers implements AutoCloseable {
         }
     }
 
-    List<Commit> commits() {
+    public List<Commit> commits() {
         return List.copyOf(commits);
+    }
+
+    /// The longest time without an acknowledged commit between these moments, in seconds.
+    public static double longestPause(List<Commit> commits, long begin, long end) {
+        long[] times =
+                LongStream.concat(
+                                LongStream.of(0, end - begin),
+                                commits.stream().mapToLong(commit -> commit.time() - begin))
+                        .filter(time -> time >= 0 && time <= end - begin)
+                        .sorted()
+                        .toArray();
+        long longest = 0;
+        for (int i = 1; i < times.length; i++) {
+            longest = Math.max(longest, times[i] - times[i - 1]);
+        }
+        return longest / 1e9;
     }
 
     /// The connection attempts that were refused, reset or not answered in time.
@@ -128,7 +145,7 @@ final class Writers implements AutoCloseable {
     }
 
     /// Whether nothing has failed for this long, and a commit was acknowledged in the last second.
-    boolean areSteadyFor(Duration span) {
+    public boolean areSteadyFor(Duration span) {
         long now = System.nanoTime();
         return now - lastFailure > span.toNanos()
                 && commits.stream().anyMatch(commit -> now - commit.time() < 1_000_000_000);
