@@ -64,9 +64,10 @@ public record Choice(
     }
 
     /// A diverged server that connects can confirm the first commits without having them. If enough servers could, the record lists no
-    /// standby until one has provably caught up.
+    /// standby until one has provably caught up. The same applies if too few of the standbys have the earlier commits.
     private ClusterRecord withTrustedStandbys(ClusterRecord next) {
         return reports.stream().filter(this::mayConfirmFalsely).count() < next.confirmations()
+                        && copiesAmong(next.standbys()) >= next.confirmations()
                 ? next
                 : new ClusterRecord(
                         next.version(),
@@ -78,6 +79,24 @@ public record Choice(
                         1,
                         next.bound(),
                         next.forked());
+    }
+
+    /// How many of these servers have each earlier commit, according to the record or to their reports. The record shows nothing about
+    /// servers that it has not named, such as those of another site.
+    private long copiesAmong(Set<Integer> servers) {
+        ClusterRecord record = before.base();
+        long absent = record.standbys().stream().filter(id -> !servers.contains(id)).count();
+        long recorded =
+                (servers.contains(record.primary()) ? 1 : 0)
+                        + (record.standbys().isEmpty()
+                                ? 0
+                                : Math.max(0, record.confirmations() - absent));
+        long reported =
+                reports.stream()
+                        .filter(one -> servers.contains(one.backend()) && one.timeline() > 0)
+                        .filter(one -> WalEnd.hasRecordsOf(WalEnd.replayable(one), successor))
+                        .count();
+        return Math.max(recorded, reported);
     }
 
     private boolean mayConfirmFalsely(Report one) {

@@ -11,6 +11,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.LongFunction;
 import org.junit.jupiter.api.Test;
 import org.pgwatchdog.database.WalPosition;
 import org.pgwatchdog.replication.epoch.Choice;
@@ -42,6 +43,27 @@ final class VerifiedPromotionTest {
                                 .base()
                                 .standbys())
                 .containsExactly(0, 2);
+    }
+
+    /// The record has never named backend 2, as after a site switchover or a forced quorum.
+    @Test
+    void aStandbyThatTheRecordDoesNotCoverIsRecordedOnlyWithAllWalOfTheSuccessor() {
+        FullRecord record = FullRecord.of(ClusterRecord.NONE.writtenBy(0, 1, Set.of()));
+        Report successor = Reports.synchronous("ANY 1 (c)", cutOff(1, 1, 200));
+        LongFunction<Set<Integer>> standbysWith =
+                lsn ->
+                        new Choice(
+                                        record,
+                                        successor,
+                                        List.of(successor, cutOff(2, 1, lsn)),
+                                        false,
+                                        0)
+                                .record(Map.of(1, "b", 2, "c"))
+                                .base()
+                                .standbys();
+
+        assertThat(standbysWith.apply(199)).as("SAFETY").isEmpty();
+        assertThat(standbysWith.apply(200)).containsExactly(2);
     }
 
     private static Step next(FullRecord record, Report... reports) {
