@@ -4,7 +4,6 @@ import java.util.EnumSet;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
-import org.pgwatchdog.database.WalPosition;
 import org.pgwatchdog.replication.rules.ClusterRecord;
 import org.pgwatchdog.replication.rules.SynchronousMode;
 import org.pgwatchdog.replication.rules.Trouble;
@@ -120,10 +119,7 @@ final class Availability {
     }
 
     private boolean hasRequiredWal(SimPostgres server) {
-        WalPosition required = world.checker.lastEpoch().required();
-        long record = required.offset() / Branch.RECORD_BYTES;
-        return record == 0
-                || (server.end >= record && server.branch.at(record).number == required.timeline());
+        return server.reaches(world.checker.lastEpoch().required());
     }
 
     private Optional<Exemption> exemption() {

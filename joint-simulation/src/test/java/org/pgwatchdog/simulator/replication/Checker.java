@@ -371,6 +371,7 @@ final class Checker {
                 lastRecord.replaced().isEmpty()
                         && one.branch.equals(current)
                         && hasAllCommits(one)
+                        && one.reaches(lastRecord.bound().confirmed())
                         && (one.isPrimary() || one.streamsFrom(world.cluster.primary())));
         storedRecord()
                 .ifPresent(record -> {

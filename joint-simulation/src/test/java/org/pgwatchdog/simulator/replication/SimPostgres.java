@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import org.pgwatchdog.database.WalPosition;
 import org.pgwatchdog.replication.report.LastCheckpoint;
 import org.pgwatchdog.replication.report.Measurements;
 import org.pgwatchdog.replication.rules.Details;
@@ -269,6 +270,12 @@ final class SimPostgres {
     /// Whether its log begins with that one.
     boolean has(Branch other, long length) {
         return length <= end && branch.at(length).equals(other.at(length));
+    }
+
+    /// Whether it has WAL up to this position, on a timeline with that ID.
+    boolean reaches(WalPosition position) {
+        long record = position.offset() / RECORD_BYTES;
+        return record == 0 || (end >= record && branch.at(record).number == position.timeline());
     }
 
     /// A tenth of a second passes.
