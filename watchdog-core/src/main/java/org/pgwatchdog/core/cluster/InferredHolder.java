@@ -169,7 +169,7 @@ final class InferredHolder implements HolderRule {
     ///
     /// Every node must be present to report which backends it holds back. For example, after a power failure the hosts
     /// of A and C are back, but the host of B is not. A is not resumed, because B may have replaced it and may have
-    /// later commits.
+    /// later commits. The same applies while the host of B is frozen, because its last report may be outdated.
     ///
     /// With a cluster record, only managed replication promotes a backend. Otherwise this method could resume A while
     /// managed replication is promoting B. A would then get the permit, although the record names B.
@@ -185,7 +185,7 @@ final class InferredHolder implements HolderRule {
                         && reports.current().stream()
                                 .flatMap(each -> each.primaries().stream())
                                 .allMatch(role -> reports.isOutdated(role.backend()))
-                        && reports.areAllPresent();
+                        && permits.areAllAnswering();
         vacantSince = vacant ? vacantSince.earlierOf(cluster.now()) : MonotonicTime.NEVER;
         PrimaryRole last = reports.latest();
         if (last == null

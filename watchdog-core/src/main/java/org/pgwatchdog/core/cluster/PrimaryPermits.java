@@ -347,6 +347,17 @@ public final class PrimaryPermits {
                         .anyMatch(said -> said.hasPrimary(old));
     }
 
+    /// Whether all nodes are present, and the reports of those that guard a database are recent. The life check takes much longer to
+    /// report a host that has stopped responding.
+    boolean areAllAnswering() {
+        return cluster.remotes().stream()
+                .allMatch(node ->
+                        reports.isPresent(node)
+                                && (!isLimited()
+                                        || node.databases().isEmpty()
+                                        || hasAnsweredRecently(node)));
+    }
+
     private boolean hasAnsweredRecently(RemoteNode node) {
         Grant known = grants.get(node.id());
         return known != null

@@ -29,10 +29,6 @@ final class ReportedPrimaries {
         return all;
     }
 
-    boolean areAllPresent() {
-        return cluster.remotes().stream().allMatch(this::isPresent);
-    }
-
     boolean isPresent(RemoteNode node) {
         return node.isReachable()
                 && node.state() == WatchdogState.STANDBY
