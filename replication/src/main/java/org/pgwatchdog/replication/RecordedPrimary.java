@@ -130,6 +130,9 @@ record RecordedPrimary(ClusterServers databases, Cluster cluster) implements Rec
     @Override
     public boolean wasReplaced(int backend) {
         ClusterRecord record = databases.records().readOrLocal(RECORD_MAX);
+        if (!record.isInUse() && !record.isUnknown()) {
+            return new UnrecordedFailover(databases).hasReplaced(backend);
+        }
         return !record.permitsResuming(backend)
                 && !Rollback.mayBeLaterPrimary(record, databases.look(backend), databases.names());
     }

@@ -210,7 +210,7 @@ public final class Replication implements AutoCloseable {
         return authority.mayResume(backend);
     }
 
-    /// Whether the cluster record shows a successor of this suspended primary.
+    /// Whether the cluster record, or without one the other servers, show a successor of this suspended primary.
     public boolean wasReplaced(int backend) {
         return authority.wasReplaced(backend);
     }

@@ -387,7 +387,7 @@ public final class LocalFencing
             allowGranted();
         } else if (!ending.contains(backend)) {
             LOG.warn(
-                    "terminating backend {}, because the cluster record shows that it was replaced while it was suspended",
+                    "terminating backend {}, because it was replaced while it was suspended",
                     backend);
             end(backend, false);
         }

@@ -9,7 +9,7 @@ import java.util.Set;
 ///
 /// A leader can be unaware of a failover. Suppose that A is suspended during a network partition, that B replaces it, and that the
 /// host of B then fails while the other daemons restart. The next leader permits A, which lacks the commits of B. Only the record
-/// still shows the failover.
+/// and the timelines of the standbys still show the failover.
 final class WithheldPermits {
     /// A shorter suspension, such as the one during a change of the leader, leaves no time to carry out a failover and to lose
     /// all knowledge of it.

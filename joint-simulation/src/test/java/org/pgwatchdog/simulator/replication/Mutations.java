@@ -63,6 +63,8 @@ final class Mutations {
                     List.of(
                             reports(one ->
                                     one.is(State.PROMOTING) ? one.with(State.AWAITS_COPY) : one));
+            case OVERLOOKS_AN_UNRECORDED_FAILOVER ->
+                    List.of(returning("UnrecordedFailover.hasReplaced", false));
             case RANKS_BY_TIMELINE_NUMBER ->
                     List.of(reports(one -> containingAllEarlierTimelines(one).with(Trouble.NONE)));
             case PROMOTES_DESPITE_A_KNOWN_PROBLEM ->

@@ -2,15 +2,15 @@ package org.pgwatchdog.simulator.replication;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.util.List;
 import java.util.Optional;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.pgwatchdog.replication.rules.Report;
 import org.pgwatchdog.replication.rules.SynchronousMode;
 import org.pgwatchdog.replication.rules.Trouble;
 
-/// Scenarios for three hosts without a cluster record or fencing, where only the comparison of the servers protects the data. Each keeps
+/// Scenarios without a cluster record and mostly without fencing, where only the comparison of the servers protects the data. Each keeps
 /// all promises, and breaks one if its rule is removed. A is the first primary, and B and C are its standbys. Times are milliseconds.
 @Tag("slow")
 final class ReplicationScenariosTest extends ScenarioFixture {
@@ -108,6 +108,44 @@ final class ReplicationScenariosTest extends ScenarioFixture {
                 });
     }
 
+    @Test
+    void aSuspendedPrimaryLearnsFromAStandbyThatItWasReplaced() {
+        reveals(
+                Mutant.OVERLOOKS_AN_UNRECORDED_FAILOVER,
+                planWithoutRecord(3, 1, true),
+                () -> {
+                    world.cluster.loseLeader();
+                    run.pass(10_000);
+                    a.host.isolatedUntil = Long.MAX_VALUE;
+                    run.passUntil(() -> b.isPrimary() || c.isPrimary());
+                    SimPostgres successor = b.isPrimary() ? b : c;
+                    SimHost third = b.isPrimary() ? c.host : b.host;
+                    run.pass(5000);
+                    world.faults.powerOff(successor);
+                    third.killDaemon();
+                    third.startDaemon();
+                    a.host.isolatedUntil = 0;
+                    run.pass(2 * FAILOVER);
+                    world.faults.powerOn(successor);
+                });
+    }
+
+    @Test
+    void theFormerPrimaryWaitsUntilItsFrozenSuccessorIsDetached() {
+        Runnable scenario =
+                () -> {
+                    b.promotesFrom = world.now() + 15_000;
+                    world.cluster.detach(a.id);
+                    run.passUntil(b::isPromoting);
+                    b.host.frozenUntil = world.now() + 2 * FAILOVER;
+                    run.passUntil(a::isPrimary);
+                    assertThat(world.cluster.isAttached(b.id)).as("SAFETY").isFalse();
+                    run.pass(2 * FAILOVER);
+                };
+        assertThat(playWithoutRecord(Mutant.NONE, planWithoutRecord(2, 1, true), scenario))
+                .isEmpty();
+    }
+
     private void leaveBehind(SimPostgres standby) {
         standby.receivesFrom = world.now() + 2500;
         run.pass(2000);
@@ -121,25 +159,30 @@ final class ReplicationScenariosTest extends ScenarioFixture {
 
     /// @param confirmations zero for asynchronous replication
     private void revealsWithoutRecord(Mutant mutant, int confirmations, Runnable scenario) {
-        assertThat(playWithoutRecord(Mutant.NONE, confirmations, scenario)).isEmpty();
-        assertThat(playWithoutRecord(mutant, confirmations, scenario).orElse(""))
+        reveals(mutant, planWithoutRecord(3, confirmations, false), scenario);
+    }
+
+    private void reveals(Mutant mutant, Plan plan, Runnable scenario) {
+        assertThat(playWithoutRecord(Mutant.NONE, plan, scenario)).isEmpty();
+        assertThat(playWithoutRecord(mutant, plan, scenario).orElse(""))
                 .startsWith(mutant.complaint);
     }
 
-    private Optional<String> playWithoutRecord(
-            Mutant mutant, int confirmations, Runnable scenario) {
-        var plan =
-                new Plan(
-                        3,
-                        confirmations,
-                        true,
-                        List.of(0, 1, 2),
-                        false,
-                        false,
-                        false,
-                        -1,
-                        SynchronousMode.OFF,
-                        false);
+    private static Plan planWithoutRecord(int size, int confirmations, boolean fenced) {
+        return new Plan(
+                size,
+                confirmations,
+                true,
+                IntStream.range(0, size).boxed().toList(),
+                fenced,
+                false,
+                false,
+                -1,
+                SynchronousMode.OFF,
+                false);
+    }
+
+    private Optional<String> playWithoutRecord(Mutant mutant, Plan plan, Runnable scenario) {
         create(mutant, plan);
         return world.run(() -> {
             run.pass(15_000);

@@ -23,6 +23,7 @@ public interface RecordAuthority {
     boolean mayResume(int backend);
 
     /// Whether the record shows a successor of this suspended primary. If too few members answer, this node's own copy
-    /// decides: no failover is possible then, so the cluster would otherwise stay without a primary.
+    /// decides: no failover is possible then, so the cluster would otherwise stay without a primary. Without a record,
+    /// the timelines of the other servers decide.
     boolean wasReplaced(int backend);
 }

@@ -1,0 +1,42 @@
+package org.pgwatchdog.replication;
+
+import java.time.Duration;
+import java.util.List;
+import org.pgwatchdog.database.WalPosition;
+import org.pgwatchdog.replication.rules.Report;
+import org.pgwatchdog.replication.rules.Trouble;
+
+/// Detects a failover that the leader does not know of, in a cluster without a record. The nodes forget a failover when they restart,
+/// but the standbys that have followed its successor remain on that timeline.
+record UnrecordedFailover(ClusterServers databases) {
+    /// How long a suspended primary waits for the reports of the other servers.
+    private static final Duration REPORTS_MAX = Duration.ofSeconds(1);
+
+    /// Whether another server has left this primary, and is on a timeline that has branched off from its timeline.
+    boolean hasReplaced(int primary) {
+        List<Integer> others =
+                databases.names().keySet().stream().filter(id -> id != primary).toList();
+        List<Long> ended =
+                ClusterServers.awaitAll(databases.postAll(Order.Kind.LOOK, others, -1), REPORTS_MAX)
+                        .values()
+                        .stream()
+                        .map(Reply::report)
+                        .filter(one -> !mayBeMistake(one, primary))
+                        .flatMap(one -> one.details().history().stream())
+                        .map(WalPosition::timeline)
+                        .toList();
+        return !ended.isEmpty() && ended.contains(databases.look(primary).timeline());
+    }
+
+    /// A failover changes `primary_conninfo`, but a promotion by hand does not.
+    private static boolean mayBeMistake(Report server, int primary) {
+        int upstream =
+                server.is(Report.State.STANDBY)
+                        ? server.receiver().source()
+                        : server.details().upstream();
+        Trouble.Code code = server.trouble().code();
+        return upstream == primary
+                || code == Trouble.Code.SECOND_PRIMARY
+                || code == Trouble.Code.AHEAD_OF_PRIMARY;
+    }
+}
