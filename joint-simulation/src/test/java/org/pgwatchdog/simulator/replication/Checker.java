@@ -575,17 +575,19 @@ final class Checker {
         int primary = world.cluster.primary();
         if (primary < 0 || !world.databases.get(primary).isPrimary()) {
             String reason = world.cluster.leader().orElseThrow().vacancy();
-            if ((reason.contains("have diverged") && haveDiverged())
+            if ((reason.contains("have diverged") && (haveDiverged() || hasUnannouncedRival()))
                     || world.databases.stream().allMatch(this::isStoppedByOperator)
-                    || (!setBack.isEmpty() && world.availability.mayLackPrimary())) {
+                    || ((!setBack.isEmpty() || showsItsShutdown(primary))
+                            && world.availability.mayLackPrimary())) {
                 return;
             }
             if (!world.plan.isManaged()
                     && stopped.contains(primary)
                     && world.databases.stream()
-                            .noneMatch(
-                                    one -> one.id != primary && world.cluster.isAttached(one.id))) {
-                // The cluster never detaches its only attached backend, and only a record could
+                            .filter(one -> one.id != primary && world.cluster.isAttached(one.id))
+                            .allMatch(this::isStoppedByOperator)) {
+                // The cluster detaches no backend while all attached ones are down, and only a
+                // record could
                 // justify attaching another one.
                 return;
             }
@@ -599,6 +601,17 @@ final class Checker {
         if (problem.isPresent()) {
             throw new Complaint(NOT_WELL, problem.get());
         }
+    }
+
+    /// Whether the status names the operator's shutdown of this backend as the cause of an outage.
+    private boolean showsItsShutdown(int backend) {
+        return backend >= 0
+                && isStoppedByOperator(world.databases.get(backend))
+                && world.hosts
+                        .get(backend)
+                        .daemon
+                        .filter(daemon -> daemon.trouble.code() == Trouble.Code.STOPPED)
+                        .isPresent();
     }
 
     /// What is wrong with the replication from this primary to the hosts that have power.
@@ -645,6 +658,17 @@ final class Checker {
                 > 1;
     }
 
+    /// Whether a failover has promoted a server that has diverged from the last primary, and nothing has stored that choice.
+    private boolean hasUnannouncedRival() {
+        return !world.plan.isManaged()
+                && world.databases.stream()
+                        .map(one -> one.branch)
+                        .anyMatch(one ->
+                                !one.stray
+                                        && branches.indexOf(one) > branches.indexOf(current)
+                                        && !one.isOrFollows(current));
+    }
+
     /// Whether the history files of two servers name the same timeline and switch point for different WAL.
     private boolean descendFromTwins(SimPostgres database, SimPostgres primary) {
         return branches.stream()
@@ -689,7 +713,7 @@ final class Checker {
                                             || descendFromTwins(database, primary)
                                             || database.branch.number > primary.branch.number))
                             || continuesAbandonedTimeline(primary, database);
-            case HAS_LOST_COMMITS -> diverged && !hasAllCommits(primary);
+            case HAS_LOST_COMMITS -> diverged && (!hasAllCommits(primary) || isSetBack(database));
             case NOT_STREAMING -> diverged && isTwin(database);
             default -> false;
         };

@@ -76,7 +76,7 @@ final class WalFaults {
         if (server.streams()) {
             server.stop();
             server.recoveryTarget = server.end + world.chance.between(1, 30);
-            server.start(true);
+            start(server);
             world.after(until - world.now(), () -> removeTarget(server));
         }
     }
@@ -84,12 +84,16 @@ final class WalFaults {
     private void removeTarget(SimPostgres server) {
         if (server.runs() && server.recoveryTarget != SimPostgres.NEVER) {
             server.stop();
-            server.start(true);
-            if (!server.runs()) {
-                world.checker.stoppedByOperator(server.id);
-            }
+            start(server);
         }
         server.recoveryTarget = SimPostgres.NEVER;
+    }
+
+    private void start(SimPostgres server) {
+        server.start(true);
+        if (!server.runs()) {
+            world.checker.stoppedByOperator(server.id);
+        }
     }
 
     /// Only once, because two damaged servers can be all that have a commit.
