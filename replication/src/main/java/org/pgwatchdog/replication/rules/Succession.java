@@ -889,10 +889,12 @@ public final class Succession {
     /// For example, A is lost, B is told to promote, and B then stops responding. B may already be accepting writes, so
     /// C is not promoted until the cluster has detached B. A cluster record names each successor before its promotion.
     private Optional<Obstacle> silentSuccessor(ClusterView view, List<Report> unknown) {
+        IntPredicate mayBePromoted =
+                id -> mayHavePromoted || promotions.epoch().awaitsVerificationOf(id);
         return unknown.stream()
                 .filter(one -> one.is(State.UNKNOWN) && view.isAttached(one.backend()))
                 .map(Report::backend)
-                .filter(id -> id == promoted || (mayHavePromoted && id != wish.lost()))
+                .filter(id -> id == promoted || (mayBePromoted.test(id) && id != wish.lost()))
                 .filter(id ->
                         !record.isInUse()
                                 || id == record.primary()

@@ -77,6 +77,27 @@ final class VerifiedPromotionTest {
                 : step;
     }
 
+    /// Backend 2 still names the lost primary as its source, so only the record shows the first promotion.
+    @Test
+    void aSilentSuccessorIsDetachedBeforeItIsReplaced() {
+        FullRecord chosen = choose(SUCCESSOR, cutOff(0, 1, 200), SUCCESSOR, cutOff(2, 1, 200));
+        var succession =
+                new Succession(NAMES, new Succession.Wish(0, -1, false, Reports.NO_REPORT));
+        succession.recordIs(chosen.base());
+        succession.promotionsAre(chosen.promotions());
+        Step _ =
+                succession.next(
+                        Duration.ZERO,
+                        view(0, 0, 1, 2),
+                        List.of(cutOff(0, 1, 200), silent(1), Reports.waiting(2, 1, 200, 0)));
+        List<Report> reports = List.of(cutOff(0, 1, 200), silent(1), cutOff(2, 1, 200));
+
+        assertThat(succession.next(Succession.PATIENCE, view(0, 0, 1, 2), reports))
+                .isInstanceOf(Step.Wait.class);
+        assertThat(succession.next(Succession.PATIENCE, view(0, 0, 2), reports))
+                .isEqualTo(new Step.Promote(2));
+    }
+
     @Test
     void aStandbyWhoseWalWasNotReadIsNotDismissedForItsTimeline() {
         FullRecord record = FullRecord.of(ClusterRecord.NONE.writtenBy(0, 2, Set.of(1, 2)));
