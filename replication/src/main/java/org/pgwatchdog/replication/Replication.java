@@ -609,7 +609,7 @@ public final class Replication implements AutoCloseable {
     }
 
     private void fillVacancy(ClusterView view) {
-        if (lost >= 0 && lost == view.primary() && databases.records().local().isInUse()) {
+        if (lost >= 0 && lost == view.primary()) {
             // The lost server has been the primary again, so the cluster is not about to detach it.
             lost = -1;
             filling = null;
