@@ -522,7 +522,7 @@ public final class Replication implements AutoCloseable {
                 (_, last) -> last != null && !last.isDone() ? last : databases.postLook(backend));
     }
 
-    /// A primary that does not answer is left to the cluster's vote, unless there is no other attached backend for that vote.
+    /// A primary that does not answer is left to the cluster's vote, unless no other attached backend runs for that vote.
     private boolean isVacant(ClusterView view) {
         if (!cluster.leads() || !view.inTouch()) {
             databases.forgetCutOff();
@@ -548,10 +548,16 @@ public final class Replication implements AutoCloseable {
         }
         boolean isLostAlone =
                 Outage.isLasting(primary)
-                        && view.attached().size() == 1
-                        && databases.records().local().isInUse();
+                        && databases.records().local().isInUse()
+                        && areAllStandbysDown(view);
         return (Outage.needsPromotion(primary) || isLostAlone)
                 && (!view.paused() || promotesByRecord() || cluster.isInMaintenance());
+    }
+
+    private boolean areAllStandbysDown(ClusterView view) {
+        return view.attached().stream()
+                .filter(id -> id != view.primary())
+                .allMatch(id -> isStillOpen(view) && Outage.isLasting(databases.look(id)));
     }
 
     /// Asking the servers takes time. If the cluster's own failover has begun, it would terminate a primary that was promoted again.

@@ -310,6 +310,25 @@ final class JointScenariosTest extends ScenarioFixture {
     }
 
     @Test
+    void aDetachedStandbyTakesOverIfAllAttachedBackendsFailTogether() {
+        Runnable scenario =
+                () -> {
+                    world.cluster.detach(c.id);
+                    run.pass(5000);
+                    stall(FAILOVER, b);
+                    await(() -> record().standbys().equals(Set.of(c.id)));
+                    assertThat(world.cluster.isAttached(b.id)).isTrue();
+                    b.misconfiguredUntil = world.now() + 3 * FAILOVER;
+                    b.crash();
+                    world.faults.powerOff(a);
+                    run.awaitService(Availability.NEEDLESS_WAIT, FAILOVER);
+                    world.faults.powerOn(a);
+                    run.pass(3 * FAILOVER);
+                };
+        assertThat(play(Mutant.NONE, 3, scenario)).isEmpty();
+    }
+
+    @Test
     void theOnlyAttachedBackendIsReplacedAfterAShutdown() {
         Runnable scenario =
                 () -> {

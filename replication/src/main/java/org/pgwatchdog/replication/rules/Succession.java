@@ -542,17 +542,18 @@ public final class Succession {
                                         + " is still stopping its WAL receiver, or restarting"));
     }
 
-    /// Returns the standby that must be attached before a failover can begin, if any. The cluster never detaches its
-    /// only attached backend, because there is no other backend to compare it with. If that backend does not respond, a
-    /// standby that the cluster record names has to be attached first.
+    /// Returns the standby that must be attached before a failover can begin, if any. The cluster detaches no backend while all
+    /// attached ones are down, because there is no other backend to compare it with. A standby that the cluster record names
+    /// has to be attached first.
     private Optional<Report> standbyToAttach(ClusterView view, List<Report> all) {
+        List<Integer> down =
+                all.stream()
+                        .filter(Outage::isLasting)
+                        .map(Report::backend)
+                        .filter(id -> id != wish.lost() || id == promoted)
+                        .toList();
         boolean isStuck =
-                !wish.forced()
-                        && all.stream()
-                                .filter(Outage::isLasting)
-                                .map(Report::backend)
-                                .filter(id -> id != wish.lost() || id == promoted)
-                                .anyMatch(id -> view.attached().equals(Set.of(id)));
+                !wish.forced() && !view.attached().isEmpty() && down.containsAll(view.attached());
         return all.stream()
                 .filter(one -> isStuck && one.is(State.STANDBY))
                 .filter(one ->
