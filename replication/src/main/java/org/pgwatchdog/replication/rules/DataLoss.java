@@ -100,9 +100,15 @@ record DataLoss(
         return missingByRecord()
                 .or(this::missingByBound)
                 .or(() ->
-                        recordNamesLostPrimary()
+                        recordNamesLostPrimary() || isRecordSufficient()
                                 ? Optional.empty()
                                 : new LossWithoutRecord(this).missingBySettings());
+    }
+
+    /// A new leader can repeat a failover that has long ended. The record need not name its lost primary if that server has no commit
+    /// that the most advanced standby lacks.
+    private boolean isRecordSufficient() {
+        return record.isInUse() && compared.contains(wish.lost());
     }
 
     private Optional<String> missingByRecord() {

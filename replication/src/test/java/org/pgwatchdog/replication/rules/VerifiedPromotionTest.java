@@ -98,6 +98,29 @@ final class VerifiedPromotionTest {
                 .isEqualTo(new Step.Promote(2));
     }
 
+    private static Step nextWithAllAttached(
+            FullRecord record, Succession.Wish wish, Report... reports) {
+        var succession = new Succession(NAMES, wish);
+        succession.recordIs(record.base());
+        succession.promotionsAre(record.promotions());
+        return succession.next(Succession.PATIENCE, view(-1, 0, 1, 2), List.of(reports));
+    }
+
+    /// Backend 0 has replaced backend 1, and has committed alone. A new leader repeats that failover after a restart of backend 0.
+    @Test
+    void aRepeatedFailoverNeedsOnlyTheRecordedPrimary() {
+        FullRecord record = FullRecord.of(ClusterRecord.NONE.writtenBy(0, 2, Set.of()));
+        var wish = new Succession.Wish(1, -1, false, Reports.NO_REPORT);
+        Report recorded = Reports.synchronous("ANY 1 (b, c)", after(1, 200, cutOff(0, 2, 300)));
+        Report starting = cutOff(1, 1, 210).with(Report.State.STARTING);
+
+        assertThat(nextWithAllAttached(record, wish, recorded, starting, silent(2)))
+                .isEqualTo(new Step.Promote(0));
+        assertThat(nextWithAllAttached(record, wish, recorded, silent(1), silent(2)))
+                .as("SAFETY: backend 1 may have been promoted by hand")
+                .isInstanceOf(Step.Wait.class);
+    }
+
     @Test
     void aStandbyWhoseWalWasNotReadIsNotDismissedForItsTimeline() {
         FullRecord record = FullRecord.of(ClusterRecord.NONE.writtenBy(0, 2, Set.of(1, 2)));
