@@ -4,7 +4,6 @@ import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.function.IntFunction;
 import java.util.stream.Stream;
@@ -274,7 +273,7 @@ final class MemberKeeper implements MemberChanges {
             return;
         }
         ClusterView view = cluster.view();
-        for (int id : new TreeSet<>(view.attached())) {
+        for (int id : view.attached()) {
             if ((!members.has(id) || members.is(id, Stage.REMOTE)) && id != view.primary()) {
                 Optional<String> _ = cluster.setAttached(id, false);
             }

@@ -7,7 +7,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.pgwatchdog.replication.rules.ClusterView;
@@ -255,7 +254,7 @@ public final class FailoverObstacles {
                             + successor
                             + " would be promoted, but it is checked only while it is attached");
         }
-        for (int id : new TreeSet<>(view.attached())) {
+        for (int id : view.attached()) {
             if (id != view.primary()
                     && hosts.stream().noneMatch(host -> host.backends().contains(id))) {
                 reasons.add(
