@@ -150,6 +150,14 @@ final class Checker {
         }
     }
 
+    /// A leader has stored a choice for which it has compared this server as a standby. The command of an earlier leader may have
+    /// promoted it since, but the record has superseded that promotion.
+    void comparedAsStandby(int backend) {
+        if (world.plan.isManaged()) {
+            decidedOn(backend);
+        }
+    }
+
     /// A former primary is pointed at this source.
     void released(SimPostgres database, SimPostgres source) {
         if (!source.has(database.branch, database.end) && !isTwin(database)) {

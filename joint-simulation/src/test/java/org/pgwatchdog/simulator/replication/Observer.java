@@ -108,6 +108,11 @@ final class Observer {
                 Internals.field(
                         call.field("succession", Succession.class), "wish", Succession.Wish.class);
         boolean isSilent = reports.get(wish.lost()) instanceof Report lost && !lost.answers();
+        for (Object one : reports.values()) {
+            if (one instanceof Report seen && seen.is(Report.State.STANDBY)) {
+                call.daemon.world.checker.comparedAsStandby(seen.backend());
+            }
+        }
         call.daemon.world.checker.ordersPromotion(
                 (Report) reports.get(call.argument(Integer.class)),
                 isSilent && wish.lastPrimary().backend() == wish.lost()
