@@ -4,6 +4,7 @@ import java.util.EnumSet;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.pgwatchdog.replication.epoch.Epoch;
 import org.pgwatchdog.replication.rules.ClusterRecord;
 import org.pgwatchdog.replication.rules.SynchronousMode;
 import org.pgwatchdog.replication.rules.Trouble;
@@ -29,6 +30,9 @@ final class Availability {
 
     /// Those that have kept clients waiting in this run.
     final Set<Exemption> exemptions = EnumSet.noneOf(Exemption.class);
+
+    /// The epoch of the last promotion. If the record has no epochs, only the leader knows it.
+    Epoch orderedEpoch = Epoch.NONE;
 
     private final World world;
     private long waited;
@@ -119,7 +123,8 @@ final class Availability {
     }
 
     private boolean hasRequiredWal(SimPostgres server) {
-        return server.reaches(world.checker.lastEpoch().required());
+        Epoch stored = world.checker.lastEpoch();
+        return server.reaches((stored.isStored() ? stored : orderedEpoch).required());
     }
 
     private Optional<Exemption> exemption() {

@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.IntPredicate;
+import org.pgwatchdog.replication.epoch.Epoch;
 import org.pgwatchdog.replication.epoch.Promotions;
 import org.pgwatchdog.replication.rules.ClusterRecord;
 import org.pgwatchdog.replication.rules.ClusterView;
@@ -108,6 +109,7 @@ final class Observer {
                 Internals.field(
                         call.field("succession", Succession.class), "wish", Succession.Wish.class);
         boolean isSilent = reports.get(wish.lost()) instanceof Report lost && !lost.answers();
+        call.daemon.world.availability.orderedEpoch = call.field("epoch", Epoch.class);
         for (Object one : reports.values()) {
             if (one instanceof Report seen && seen.is(Report.State.STANDBY)) {
                 call.daemon.world.checker.comparedAsStandby(seen.backend());
