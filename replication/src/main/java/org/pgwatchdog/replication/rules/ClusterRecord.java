@@ -206,7 +206,7 @@ public record ClusterRecord(
                 Math.max(timeline, successor.timeline()),
                 commitsWillWait && othersHaveAll ? others : Set.of(),
                 former,
-                detached,
+                withDetached(backend, false).detached,
                 Math.min(confirmations, setting.count()),
                 // Only a forced promotion chooses a successor that has not reached the bound.
                 bound.isReachedBy(successor) && !forked.contains(backend)

@@ -122,6 +122,13 @@ final class VerifiedPromotionTest {
     }
 
     @Test
+    void aSuccessorNoLongerCountsAsDetachedByAnOperator() {
+        ClusterRecord record = RECORD.base().withDetached(1, true).withDetached(2, true);
+
+        assertThat(record.promoting(SUCCESSOR, NAMES).detached()).containsExactly(2);
+    }
+
+    @Test
     void aStandbyWhoseWalWasNotReadIsNotDismissedForItsTimeline() {
         FullRecord record = FullRecord.of(ClusterRecord.NONE.writtenBy(0, 2, Set.of(1, 2)));
         Report other = after(1, 100, cutOff(2, 2, 150));
