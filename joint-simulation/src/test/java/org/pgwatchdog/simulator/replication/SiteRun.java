@@ -31,6 +31,9 @@ final class SiteRun {
     Optional<String> withFaults() {
         return run.run(() -> {
             addSecondSite();
+            // Most later requests are refused, because the faults keep the other site behind.
+            var _ = beginSwitchover();
+            run.pass(world.chance.below(7000));
             long end = world.now() + FAULTS;
             world.faults.begin(FAULTS);
             while (world.now() < end) {
