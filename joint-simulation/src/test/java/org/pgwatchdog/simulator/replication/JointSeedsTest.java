@@ -66,7 +66,7 @@ final class JointSeedsTest {
         "LETS_A_DIVERGED_STANDBY_CONNECT, 161",
         "PROMOTES_AT_A_RECOVERY_TARGET, 207",
         "PROMOTES_AT_A_DAMAGED_RECORD, 73",
-        "READS_ONLY_THE_RUNNING_SETTING, 216"
+        "READS_ONLY_THE_RUNNING_SETTING, 218"
     })
     void aLossOfRelease020IsCaught(Mutant mutant, long firstSeed) {
         Seeds.requireCaught(mutant, firstSeed, seed -> play(World.withWalFaults(seed, mutant)));
@@ -75,8 +75,8 @@ final class JointSeedsTest {
     @ParameterizedTest
     @CsvSource({
         "LOSES_THE_RECORD_IN_A_POWER_FAILURE, 12",
-        "COMMITS_ALONE_WITHOUT_THE_RECORD, 3",
-        "IGNORES_THE_RECORD, 493",
+        "COMMITS_ALONE_WITHOUT_THE_RECORD, 4",
+        "IGNORES_THE_RECORD, 593",
         "STORES_THE_RECORD_ON_ONE_HOST, 0",
         "ADDS_A_STANDBY_WITHOUT_THE_RECORD, 76",
         "DOES_NOT_WAIT_FOR_THE_CHECKPOINTER, 35"

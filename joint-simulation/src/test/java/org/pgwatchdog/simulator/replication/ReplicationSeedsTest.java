@@ -28,11 +28,11 @@ final class ReplicationSeedsTest {
     @ParameterizedTest
     @CsvSource({
         "NEVER_REWINDS, 10",
-        "ASKS_FOR_NO_SLOT, 77",
+        "ASKS_FOR_NO_SLOT, 137",
         "KEEPS_ALL_SLOTS, 0",
         "TAKES_A_SHUTDOWN_FOR_A_CRASH, 14",
         "IGNORES_THE_LOSS_LIMIT, 47",
-        "STARTS_A_FORMER_PRIMARY_WITH_THE_ARCHIVE, 45",
+        "STARTS_A_FORMER_PRIMARY_WITH_THE_ARCHIVE, 52",
         "CUTS_NO_STANDBY_OFF, 101"
     })
     void isCaught(Mutant mutant, long firstSeed) {
