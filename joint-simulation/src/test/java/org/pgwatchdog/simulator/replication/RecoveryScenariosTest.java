@@ -3,8 +3,10 @@ package org.pgwatchdog.simulator.replication;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.pgwatchdog.core.model.WatchdogState;
 import org.pgwatchdog.replication.Order;
 import org.pgwatchdog.replication.rules.SynchronousMode;
 import org.pgwatchdog.replication.rules.Trouble;
@@ -12,6 +14,35 @@ import org.pgwatchdog.replication.rules.Trouble;
 /// A host stays off after several faults. The others must serve clients without it if the record proves that no commit is lost.
 @Tag("slow")
 final class RecoveryScenariosTest extends ScenarioFixture {
+    @Test
+    void aCandidateWhoseHostFailsDoesNotBlockTheElection() {
+        Runnable scenario =
+                () -> {
+                    world.databases.forEach(world.faults::powerOff);
+                    world.databases.forEach(world.faults::powerOn);
+                    long limit = world.now() + FAILOVER;
+                    while (hostIn(WatchdogState.PARTICIPATING_IN_ELECTION).isEmpty()
+                            && world.now() < limit) {
+                        run.pass(1);
+                    }
+                    // The voter must also have received the candidate's new state.
+                    run.pass(5);
+                    SimPostgres candidate = hostIn(WatchdogState.STANDING_FOR_LEADER).orElseThrow();
+                    world.faults.powerOff(candidate);
+                    run.pass(20_000);
+                    assertThat(world.cluster.leader()).isPresent();
+                    world.faults.powerOn(candidate);
+                };
+        assertThat(play(Mutant.NONE, 2, scenario)).isEmpty();
+    }
+
+    private Optional<SimPostgres> hostIn(WatchdogState state) {
+        return world.cluster.nodes().stream()
+                .filter(node -> node.core.state().localNode().state() == state)
+                .map(node -> world.databases.get(node.daemon.host.id))
+                .findFirst();
+    }
+
     private static final Plan STRICT_PAIR =
             new Plan(2, 1, true, List.of(0, 1), true, true, false, 3, SynchronousMode.STRICT, true);
 

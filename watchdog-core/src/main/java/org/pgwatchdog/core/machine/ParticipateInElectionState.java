@@ -3,6 +3,7 @@ package org.pgwatchdog.core.machine;
 import org.pgwatchdog.core.cluster.CoreLimits;
 import org.pgwatchdog.core.cluster.RemoteNode;
 import org.pgwatchdog.core.message.PeerMessage;
+import org.pgwatchdog.core.model.LostReason;
 import org.pgwatchdog.core.model.WatchdogState;
 
 /// A voter that waits for the winner (`WD_PARTICIPATE_IN_ELECTION`, `watchdog_state_machine_voting`; protocol v4,
@@ -26,7 +27,12 @@ final class ParticipateInElectionState extends LocalState.Timed {
     @Override
     Next on(Signal signal) {
         return switch (signal) {
-            case Signal.Timeout _ -> rules.startOver();
+            case Signal.Timeout _ -> {
+                cluster.activeVoters().stream()
+                        .filter(this::isSilentCandidate)
+                        .forEach(node -> cluster.liveness().lose(node, LostReason.RECEIVE_TIMEOUT));
+                yield rules.startOver();
+            }
             case Signal.RemoteNodeLost _ -> nobodyStands() ? rules.startOver() : Next.stay();
             case Signal.Candidacy(var from, var id) -> vote(from, id);
             case Signal.Declaration(var from, var id) -> declared(from, id);
@@ -43,6 +49,16 @@ final class ParticipateInElectionState extends LocalState.Timed {
             }
             default -> rules.standard(signal);
         };
+    }
+
+    /// A candidate whose host has failed would block every election until the life check reports it. With leases, a wrong suspicion is harmless.
+    private boolean isSilentCandidate(RemoteNode node) {
+        return cluster.voter().isOn()
+                && node.lease().isPresent()
+                && node.state() == WatchdogState.STANDING_FOR_LEADER
+                && node.silence(cluster.now())
+                        .filter(silence -> silence.compareTo(CoreLimits.STATE_TIMER) >= 0)
+                        .isPresent();
     }
 
     private Next vote(RemoteNode from, int id) {
