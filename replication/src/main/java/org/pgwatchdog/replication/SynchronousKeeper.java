@@ -202,12 +202,17 @@ final class SynchronousKeeper implements AutoCloseable {
     }
 
     /// The record relies on the setting of its primary from the moment of its choice, which is before [#rules] have written one.
+    /// A standby that a failover has disconnected can be chosen at any time.
     private void keepRecordedSetting() throws StepFailure {
         ClusterRecord record = records.known().base();
-        if (record.primary() == backend
-                && !record.standbys().isEmpty()
-                && !cluster.isInMaintenance()
-                && isOnlyInMemory(database.lastReport())) {
+        Report last = database.lastReport();
+        boolean isNeeded =
+                record.primary() == backend
+                        ? !record.standbys().isEmpty()
+                        : record.isInUse()
+                                && last.is(Report.State.STANDBY)
+                                && last.receiver().isCutOff();
+        if (isNeeded && !cluster.isInMaintenance() && isOnlyInMemory(last)) {
             database.change(() -> {
                 Report own = database.report();
                 if (isOnlyInMemory(own)) {

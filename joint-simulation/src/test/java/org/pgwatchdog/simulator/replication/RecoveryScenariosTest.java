@@ -36,6 +36,24 @@ final class RecoveryScenariosTest extends ScenarioFixture {
         assertThat(play(Mutant.NONE, 2, scenario)).isEmpty();
     }
 
+    @Test
+    void aDisconnectedStandbyKeepsItsSynchronousStandbysAfterResetAll() {
+        Runnable scenario =
+                () -> {
+                    c.misconfiguredUntil = world.now() + FAILOVER;
+                    c.crash();
+                    world.faults.powerOff(a);
+                    run.pass(FAILOVER / 2);
+                    assertThat(b.isPrimary()).as("the failover waits for C").isFalse();
+                    b.resetAll();
+                    run.pass(3000);
+                    b.reload();
+                    assertThat(b.synchronous.running).as("SAFETY").isNotEmpty();
+                    world.faults.powerOn(a);
+                };
+        assertThat(play(Mutant.NONE, 3, scenario)).isEmpty();
+    }
+
     private Optional<SimPostgres> hostIn(WatchdogState state) {
         return world.cluster.nodes().stream()
                 .filter(node -> node.core.state().localNode().state() == state)
