@@ -242,9 +242,7 @@ final class Checker {
 
     /// A standby that the first failover has not reached bears no sign of it, so a next leader cannot know.
     void promoted(SimPostgres database) {
-        boolean overtaken =
-                chosen.remove(database.id)
-                        && storedRecord().filter(it -> it.primary() != database.id).isPresent();
+        boolean overtaken = chosen.remove(database.id) && isRecordedOtherThan(database.id);
         if (!world.cluster.isAttached(database.id) || overtaken) {
             // The cluster has given it up meanwhile.
             branches.add(database.branch);
@@ -262,6 +260,12 @@ final class Checker {
         successors.add(database.id);
         witnesses.clear();
         witnesses.addAll(cutOff);
+    }
+
+    /// In the middle of a write, no version may be on a majority.
+    private boolean isRecordedOtherThan(int backend) {
+        ClusterRecord inEffect = storedRecord().orElse(lastRecord);
+        return inEffect.isInUse() && inEffect.primary() != backend;
     }
 
     void madePrimary(SimPostgres database) {
@@ -593,7 +597,7 @@ final class Checker {
                     && stopped.contains(primary)
                     && world.databases.stream()
                             .filter(one -> one.id != primary && world.cluster.isAttached(one.id))
-                            .allMatch(this::isStoppedByOperator)) {
+                            .noneMatch(SimPostgres::answers)) {
                 // The cluster detaches no backend while all attached ones are down, and only a
                 // record could
                 // justify attaching another one.
