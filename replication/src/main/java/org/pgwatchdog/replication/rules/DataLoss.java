@@ -108,7 +108,7 @@ record DataLoss(
     /// A new leader can repeat a failover that has long ended. The record need not name its lost primary if that server has no commit
     /// that the most advanced standby lacks.
     private boolean isRecordSufficient() {
-        return record.isInUse() && compared.contains(wish.lost());
+        return record.isInUse() && unknown.stream().noneMatch(this::isLost);
     }
 
     private Optional<String> missingByRecord() {
