@@ -599,8 +599,7 @@ final class Checker {
                             .filter(one -> one.id != primary && world.cluster.isAttached(one.id))
                             .noneMatch(SimPostgres::answers)) {
                 // The cluster detaches no backend while all attached ones are down, and only a
-                // record could
-                // justify attaching another one.
+                // record could justify attaching another one.
                 return;
             }
             if (reason.isEmpty()
