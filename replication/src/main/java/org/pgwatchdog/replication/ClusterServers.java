@@ -52,6 +52,9 @@ final class ClusterServers implements AutoCloseable {
     /// How much longer than for another node's reply this node waits for its own database.
     private static final Duration DISK_GRACE = Duration.ofSeconds(10);
 
+    /// How long an unanswered request to a lost host stands for the following ones.
+    private static final Duration SILENCE = Duration.ofSeconds(5);
+
     private final Roster roster;
     private final Optional<MemberExchange> exchange;
     private final Cluster cluster;
@@ -65,6 +68,7 @@ final class ClusterServers implements AutoCloseable {
 
     private final SlotKeepers slots;
     private final Map<Integer, Seen> seen = new ConcurrentHashMap<>();
+    private final Map<Integer, CompletableFuture<Reply>> looks = new ConcurrentHashMap<>();
 
     /// The standbys that have been seen without a source of WAL since the cluster's primary was last seen.
     private final Set<Integer> cutOff = ConcurrentHashMap.newKeySet();
@@ -576,6 +580,25 @@ final class ClusterServers implements AutoCloseable {
         return post(Order.of(Order.Kind.LOOK, backend));
     }
 
+    /// Asks for a report, unless one is on its way.
+    CompletableFuture<Reply> lookOnce(int backend) {
+        return looks.compute(
+                backend, (_, last) -> last != null && !last.isDone() ? last : postLook(backend));
+    }
+
+    /// Whether a cluster with a record has lost the host of this backend.
+    boolean isMissing(int backend) {
+        return records.local().isInUse() && !cluster.isHostAlive(backend);
+    }
+
+    /// Whether the leader has lost this host, and has just asked its server in vain.
+    private boolean isSilent(int backend) {
+        return !isHere(backend)
+                && recent(backend, SILENCE).filter(one -> one.is(Report.State.UNKNOWN)).isPresent()
+                && cluster.leads()
+                && isMissing(backend);
+    }
+
     /// Whether this backend is at a site that is not active.
     boolean isRemote(int backend) {
         return roster.members().is(backend, Member.Stage.REMOTE);
@@ -591,21 +614,25 @@ final class ClusterServers implements AutoCloseable {
         return lookAtAll(_ -> false, Duration.ZERO);
     }
 
-    /// The same where some probably do not answer.
+    /// The same where some probably do not answer. A lost host delays only the first of several calls, and is then asked in the background.
     ///
     /// @param grace how much longer than for the others it waits for those
     SortedMap<Integer, Report> lookAtAll(IntPredicate doubtful, Duration grace) {
-        Map<Integer, CompletableFuture<Reply>> replies =
-                postAll(
-                        Order.Kind.LOOK,
-                        direct.keySet().stream().filter(this::takesPart).toList(),
-                        -1);
+        SortedMap<Integer, Report> reports = new TreeMap<>();
+        Map<Integer, CompletableFuture<Reply>> replies = new TreeMap<>();
+        for (int id : direct.keySet().stream().filter(this::takesPart).toList()) {
+            if (isSilent(id)) {
+                CompletableFuture<Reply> _ = lookOnce(id);
+                reports.put(id, Report.unknown(id));
+            } else {
+                replies.put(id, postLook(id));
+            }
+        }
         replies.forEach((id, reply) -> {
             if (!doubtful.test(id)) {
                 reply.join();
             }
         });
-        SortedMap<Integer, Report> reports = new TreeMap<>();
         awaitAll(replies, grace).forEach((id, reply) -> reports.put(id, reply.report()));
         return reports;
     }

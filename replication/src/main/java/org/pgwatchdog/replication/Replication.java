@@ -7,7 +7,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.IntPredicate;
 import java.util.stream.Stream;
@@ -87,7 +86,6 @@ public final class Replication implements AutoCloseable {
     /// for the former primary, an ordinary failover replaces it.
     private volatile int switchedTo = -1;
 
-    private final Map<Integer, CompletableFuture<Reply>> looks = new ConcurrentHashMap<>();
     private volatile Duration pause = WATCH;
     private final PeriodicWatch watch =
             new PeriodicWatch("primary-vacancy", this::watch, () -> pause);
@@ -449,10 +447,11 @@ public final class Replication implements AutoCloseable {
         if (!isVacant(view)) {
             states = List.of();
             filling = null;
-            pause =
-                    view.inTouch() && members.filter(MemberKeeper::isUrgent).isEmpty()
-                            ? WATCH
-                            : WATCH_CLOSELY;
+            boolean isCalm =
+                    view.inTouch()
+                            && cluster.view().primary() == view.primary()
+                            && members.filter(MemberKeeper::isUrgent).isEmpty();
+            pause = isCalm ? WATCH : WATCH_CLOSELY;
         } else if (hasSettled(view) && isStillOpen(view)) {
             fillVacancy(view);
         } else {
@@ -466,7 +465,7 @@ public final class Replication implements AutoCloseable {
             progress.notePromotion();
         } else if (primary >= 0 && cluster.leads()) {
             if (switching.get()) {
-                CompletableFuture<Reply> _ = lookOnce(primary);
+                CompletableFuture<Reply> _ = databases.lookOnce(primary);
             }
             databases.recent(primary, STALE).ifPresent(progress::observe);
         }
@@ -511,15 +510,8 @@ public final class Replication implements AutoCloseable {
     private void samplePrimary() {
         int primary = databases.limits().maxLossBytes() < 0 ? -1 : cluster.view().primary();
         if (primary >= 0 && !cluster.leads() && !databases.isHere(primary)) {
-            CompletableFuture<Reply> _ = lookOnce(primary);
+            CompletableFuture<Reply> _ = databases.lookOnce(primary);
         }
-    }
-
-    /// Asks for a report, unless one is on its way.
-    private CompletableFuture<Reply> lookOnce(int backend) {
-        return looks.compute(
-                backend,
-                (_, last) -> last != null && !last.isDone() ? last : databases.postLook(backend));
     }
 
     /// A primary that does not answer is left to the cluster's vote, unless no other attached backend runs for that vote.
@@ -565,13 +557,8 @@ public final class Replication implements AutoCloseable {
         return cluster.view().primary() == vacant.primary() && !cluster.isReplacingPrimary();
     }
 
-    /// Whether a cluster with a record has lost the host of this backend.
-    private boolean isMissing(int backend) {
-        return databases.records().local().isInUse() && !cluster.isHostAlive(backend);
-    }
-
     private boolean hasSettled(ClusterView view) {
-        IntPredicate doubtful = id -> view.primary() < 0 && isMissing(id);
+        IntPredicate doubtful = id -> view.primary() < 0 && databases.isMissing(id);
         Collection<Report> reports = databases.lookAtAll(doubtful, MISSING_HOST_GRACE).values();
         // A server that only sometimes answers within the grace must not prolong the wait.
         List<Report.State> now =
@@ -591,7 +578,8 @@ public final class Replication implements AutoCloseable {
                         .filter(one -> one.is(Report.State.UNKNOWN))
                         .map(Report::backend)
                         .anyMatch(id ->
-                                isMissing(id) && (view.primary() >= 0 || !view.isAttached(id)));
+                                databases.isMissing(id)
+                                        && (view.primary() >= 0 || !view.isAttached(id)));
         // After a restart of all hosts there is nothing to wait for once every server is up.
         boolean allHaveBooted =
                 promotesByRecord()
@@ -632,7 +620,7 @@ public final class Replication implements AutoCloseable {
                         && databases.plan().backends().stream()
                                 .allMatch(id ->
                                         view.isAttached(id)
-                                                || isMissing(id)
+                                                || databases.isMissing(id)
                                                 || databases.isRemote(id));
         Reply reply = run(hurries ? failover.inAHurry() : failover, lost, WATCH);
         if (failover.isOvertaken()) {
@@ -784,7 +772,8 @@ public final class Replication implements AutoCloseable {
         boolean _ =
                 Waits.completes(
                         CompletableFuture.allOf(
-                                backends.map(this::lookOnce).toArray(CompletableFuture<?>[]::new)),
+                                backends.map(databases::lookOnce)
+                                        .toArray(CompletableFuture<?>[]::new)),
                         limit);
     }
 
