@@ -32,7 +32,10 @@ final class LoadingState extends LocalState.Timed {
     @Override
     Next on(Signal signal) {
         return switch (signal) {
-            case Signal.Timeout _ -> rules.startOver();
+            case Signal.Timeout _ ->
+                    isAloneWithWitness()
+                            ? Next.to(new InitializingState(rules))
+                            : rules.startOver();
             case Signal.MembersChanged _ ->
                     cluster.electorate().isAlone() ? rules.startOver() : Next.stay();
             case Signal.PeerAdmitted _ -> {
@@ -71,6 +74,13 @@ final class LoadingState extends LocalState.Timed {
     private boolean isMissing(RemoteNode node) {
         return node.isRefused()
                 || (cluster.lease().isOn() && cluster.config().failover().promotesByRecord());
+    }
+
+    /// The other of two hosts has had its time to connect, so there is nobody to ask. If it leads, the witness store refuses this node.
+    private boolean isAloneWithWitness() {
+        return cluster.witness().isOn()
+                && cluster.config().failover().promotesByRecord()
+                && cluster.activeVoters().isEmpty();
     }
 
     /// Whether every configured node is active, so that there is nothing left to wait for.

@@ -64,7 +64,11 @@ public final class Transitions {
         List<Arrow> arrows = new ArrayList<>();
         arrows.add(new Arrow(DEAD, LOADING, "listeners are up"));
         arrows.add(new Arrow(LOADING, JOINING, "5 s, or all peers are here, or a peer answered"));
-        arrows.add(new Arrow(LOADING, INITIALIZING, "the leader answered"));
+        arrows.add(
+                new Arrow(
+                        LOADING,
+                        INITIALIZING,
+                        "the leader answered, or 5 s with only a witness store"));
         arrows.add(new Arrow(LOADING, STANDING_FOR_LEADER, "candidate of lower priority"));
         arrows.add(new Arrow(LOADING, PARTICIPATING_IN_ELECTION, "voted for a candidate"));
         arrows.add(new Arrow(JOINING, INITIALIZING, "all have answered, or 4 s"));
