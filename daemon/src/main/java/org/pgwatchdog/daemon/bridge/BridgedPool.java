@@ -131,14 +131,14 @@ public final class BridgedPool implements LocalPool, HostFailureDetector.Listene
 
     private BridgeEngine engine(WatchdogSettings settings, EngineSettings forEngine) {
         var stored = new StoredBackendStatus(settings.control().stateDirectory());
-        if (settings.poolUsesPrimaryOnly()) {
-            ledger.storeWith(stored::store);
-            return BridgeEngine.withPrimaryOnly(forEngine, stored.detached());
+        if (!settings.replication().managed()) {
+            stored.discard();
+            return new BridgeEngine(forEngine);
         }
-        stored.discard();
-        return settings.replication().managed()
-                ? BridgeEngine.withManagedReplication(forEngine)
-                : new BridgeEngine(forEngine);
+        ledger.storeWith(stored::store);
+        return settings.poolUsesPrimaryOnly()
+                ? BridgeEngine.withPrimaryOnly(forEngine, stored.detached())
+                : BridgeEngine.withManagedReplication(forEngine, stored.detached());
     }
 
     /// The vote is withdrawn and not delayed, because a failure during the restart says nothing about the time after it.

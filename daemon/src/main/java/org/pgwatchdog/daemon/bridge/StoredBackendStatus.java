@@ -19,8 +19,8 @@ import org.slf4j.LoggerFactory;
 
 /// The file `backend_status` in `state_dir`, from which the first leader learns after a power failure which backends were attached.
 ///
-/// It exists only with `bridge_primary_only`, because Pgpool-II's own status file has that information otherwise. It has the same
-/// format: one line for each backend, with `up`, `down` or `unused`. Thread-safe.
+/// It exists only with `manage_replication`, and has the format of Pgpool-II's own status file:
+/// one line for each backend, with `up`, `down` or `unused`. Thread-safe.
 final class StoredBackendStatus {
     private static final Logger LOG = LoggerFactory.getLogger(StoredBackendStatus.class);
     private static final int BYTES_MAX = BackendStatuses.BACKENDS_MAX * "unused\r\n".length();
@@ -95,7 +95,7 @@ final class StoredBackendStatus {
         }
     }
 
-    /// Removes the file, which would be out of date if `bridge_primary_only` were turned on again.
+    /// Removes the file, which would be out of date if `manage_replication` were turned on again.
     void discard() {
         try {
             DurableFiles.delete(file);

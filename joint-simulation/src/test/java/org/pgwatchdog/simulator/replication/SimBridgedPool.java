@@ -62,7 +62,7 @@ final class SimBridgedPool {
         this.engine =
                 world.primaryOnly
                         ? BridgeEngine.withPrimaryOnly(settings, pool.storedAsDetached)
-                        : BridgeEngine.withManagedReplication(settings);
+                        : BridgeEngine.withManagedReplication(settings, pool.storedAsDetached);
         this.questions = new SimQuestions(world, daemon);
         this.hostFailures = new SimHostFailureDetector(world, daemon, core, this);
         for (SimPostgres database : world.databases) {

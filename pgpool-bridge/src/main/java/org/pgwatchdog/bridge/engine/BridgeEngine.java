@@ -45,7 +45,15 @@ public final class BridgeEngine {
     /// An engine for `manage_replication`. It passes each change to replication as [BridgeAction.Prepare], and itself neither
     /// chooses a successor nor detaches or attaches a standby because of what it follows.
     public static BridgeEngine withManagedReplication(EngineSettings settings) {
-        return new BridgeEngine(new EngineState(settings, true, false), List.of());
+        return withManagedReplication(settings, List.of());
+    }
+
+    /// The same for a node that has stored the cluster's backend status.
+    ///
+    /// @param detached the backends that were detached in the cluster when this node last ran
+    public static BridgeEngine withManagedReplication(
+            EngineSettings settings, List<Integer> detached) {
+        return new BridgeEngine(new EngineState(settings, true, false), detached);
     }
 
     /// An engine for `manage_replication` whose pool has only the primary attached. Its [PoolChange.Promote] can name a backend
@@ -251,11 +259,10 @@ public final class BridgeEngine {
         state.role(role);
         known.ifPresent(state.backends()::take);
         if (role == PoolRole.LEADER) {
-            boolean asksPool = state.settings().canApply() && !state.isPrimaryOnly();
             seedBy =
                     state.now()
                             .plus(
-                                    asksPool
+                                    awaitsPool()
                                             ? EngineLimits.SEED_PATIENCE
                                             : EngineLimits.SEED_WITHOUT_POOL);
         } else {
@@ -267,9 +274,15 @@ public final class BridgeEngine {
         sources.resubmit();
     }
 
+    /// After a power failure of a cluster with a record, Pgpool-II does not answer while it searches for the primary that this leader
+    /// has yet to promote.
+    private boolean awaitsPool() {
+        return state.settings().canApply() && !state.isPrimaryOnly() && !state.doesRecordApply();
+    }
+
     /// Gives a leader without any backend status that of its pool. If the pool does not tell it within
-    /// [EngineLimits#SEED_PATIENCE], all backends count as attached. A pool that uses only the primary tells only which backend that
-    /// is; the rest is what this node has stored.
+    /// [EngineLimits#SEED_PATIENCE], the leader uses what this node has stored, or else takes all backends to be attached. A pool that
+    /// uses only the primary tells only which backend that is.
     private void seed() {
         boolean needed = state.leads() && !state.settings().backends().isEmpty();
         if (!needed || state.backends().statuses().isPresent()) {
@@ -287,11 +300,14 @@ public final class BridgeEngine {
         boolean fromFile =
                 reconciler.view().map(pool -> !pool.hadChanges()).orElse(state.isPrimaryOnly());
         if (seed.isEmpty() && state.now().hasReached(seedBy)) {
-            if (state.settings().canApply() && !state.isPrimaryOnly()) {
+            if (awaitsPool()) {
                 state.tell(
                         NoticeLevel.WARN,
                         "the local Pgpool-II has not reported which backends are"
-                                + " attached: taking all of them to be attached");
+                                + " attached: taking all of them to be attached"
+                                + (storedAsDetached.isEmpty()
+                                        ? ""
+                                        : ", except backends " + storedAsDetached));
             }
             seed = Optional.of(stored(BackendStatuses.PRIMARY_UNDETERMINED));
         }

@@ -206,7 +206,7 @@ public final class EngineLimits {
     /// attached.
     public static final Duration SEED_PATIENCE = Duration.ofSeconds(10);
 
-    /// The same for a leader that has no pool to ask. It waits only for the other nodes, which may know the status.
+    /// The same for a leader that does not wait for its pool. It waits only for the other nodes, which may know the status.
     static final Duration SEED_WITHOUT_POOL = Duration.ofSeconds(2);
 
     /// Number of operators and hooks of pgpool that may wait at once; more are refused.
