@@ -28,8 +28,12 @@ final class RetrySchedule {
         return failure.code() == Code.COPY_FAILED || failure.code() == Code.LOGIN_REFUSED;
     }
 
-    boolean permitsStep(Duration now) {
-        return now.compareTo(nextStep) >= 0;
+    /// A start has its own pause, because a failover may need a server whose repair has failed.
+    boolean permits(Duration now, Upkeep.Step step) {
+        return switch (step) {
+            case START, START_HELD_BACK, DETACH, ATTACH -> true;
+            default -> now.compareTo(nextStep) >= 0;
+        };
     }
 
     boolean permitsStart(Duration now) {
@@ -38,7 +42,8 @@ final class RetrySchedule {
 
     void failed(Duration now, Trouble why) {
         failure = why;
-        nextStep = now.plus(why.code() == Code.COPY_FAILED ? AFTER_BASE_BACKUP : pause);
+        nextStart = now.plus(pause);
+        nextStep = why.code() == Code.COPY_FAILED ? now.plus(AFTER_BASE_BACKUP) : nextStart;
         lengthenPause();
     }
 

@@ -234,9 +234,7 @@ public final class Upkeep {
         if (step == Step.REST || (step == Step.FOLLOW && order.isOverdue(now))) {
             order.endIfFutile(now, trouble);
         }
-        return !retries.permitsStep(now) && step != Step.DETACH && step != Step.ATTACH
-                ? Step.REST
-                : step;
+        return retries.permits(now, step) ? step : Step.REST;
     }
 
     /// Unreadable files remain the problem after a failed attempt to replace them, but the remedy is now that of the failure.
@@ -337,7 +335,9 @@ public final class Upkeep {
             case STOPPED -> stopped();
             case CRASHED_PRIMARY ->
                     primary == backend || primary < 0
-                            ? after(alone ? RESTART : RESTART_OF_PRIMARY, Step.START_HELD_BACK)
+                            ? after(
+                                    primary == backend && !alone ? RESTART_OF_PRIMARY : RESTART,
+                                    Step.START_HELD_BACK)
                             : after(RESTART, startOfFormerPrimary(own, source));
             case CRASHED_STANDBY ->
                     after(primary == backend ? RESTART_OF_REPLACED : RESTART, Step.START);
@@ -495,13 +495,16 @@ public final class Upkeep {
         Relation relation = history.relationOf(own, source.get());
         if (view.isAttached(backend)) {
             // One that was promoted a moment ago is not the cluster's primary yet.
-            boolean unrecorded =
-                    bindingRecord().isInUse()
-                            && record.primary() != backend
-                            && standby.isInStateFor(STALLED);
-            return relation == Relation.DESCENDANT && !unrecorded ? Step.REST : Step.DETACH;
-        }
-        if (means.local()
+            boolean lasts = standby.isInStateFor(STALLED);
+            boolean isRecorded = record.primary() == backend;
+            if (relation != Relation.DESCENDANT
+                    || (lasts && bindingRecord().isInUse() && !isRecorded)) {
+                return Step.DETACH;
+            }
+            if (!lasts || isRecorded || maintenance) {
+                return Step.REST;
+            }
+        } else if (means.local()
                 && relation != Relation.DESCENDANT
                 && own.timeline() != source.get().timeline()) {
             return Step.DEMOTE;

@@ -75,6 +75,33 @@ final class UpkeepTest {
     }
 
     @Test
+    void anAttachedPrimaryOnALaterTimelineIsReportedIfTheClusterDoesNotAdoptIt() {
+        view = view(0, 0, 1);
+        assertThat(during(5, primary(1, 3, 300))).isEmpty();
+        assertThat(upkeep.trouble()).isEqualTo(Trouble.NONE);
+        assertThat(during(10, primary(1, 3, 300))).isEmpty();
+        assertThat(upkeep.trouble().code()).isEqualTo(Code.SECOND_PRIMARY);
+    }
+
+    @Test
+    void aCrashedPrimaryWaitsForAFailoverOnlyWhileTheClusterNamesIt() {
+        Report crashed = down(1, State.CRASHED_PRIMARY, 2, 200);
+        view = view(1, 0, 1);
+        assertThat(during(5, crashed)).isEmpty();
+        view = view(-1, 0, 1);
+        assertThat(during(2, crashed)).containsExactly(Step.START_HELD_BACK);
+    }
+
+    @Test
+    void aFailedBaseBackupDoesNotKeepACrashedStandbyDown() {
+        source = silent(0);
+        Report crashed = down(1, State.CRASHED_STANDBY, 2, 190);
+        during(1, crashed);
+        upkeep.ended(now, Step.COPY, new Trouble(Code.COPY_FAILED, "the primary was lost", ""));
+        assertThat(during(3, crashed)).containsExactly(Step.START);
+    }
+
+    @Test
     void aPrimaryThatIsBeingReplacedStaysDownWhilePoolsWriteToIt() {
         view = view(1, 0, 1);
         assertThat(during(3, down(1, State.CRASHED_STANDBY, 1, 90))).isEmpty();
