@@ -9,6 +9,7 @@ import org.pgwatchdog.command.scheduling.Scheduler;
 import org.pgwatchdog.command.time.Waits;
 import org.pgwatchdog.database.WalPosition;
 import org.pgwatchdog.replication.epoch.Terms;
+import org.pgwatchdog.replication.report.Outage;
 import org.pgwatchdog.replication.report.Replay;
 import org.pgwatchdog.replication.report.WalEnd;
 import org.pgwatchdog.replication.rules.Details.Flag;
@@ -107,9 +108,7 @@ final class Promoter {
     void promote(int highestTimeline, Terms terms, ManagedServer.Change lastCheck)
             throws StepFailure, IOException, SessionException {
         Report before = database.report();
-        if (before.is(Report.State.STARTING)
-                && before.has(Flag.ISOLATED)
-                && !before.has(Flag.RECOVERY_TARGET)) {
+        if (Outage.startsWithoutSource(before) && !before.has(Flag.RECOVERY_TARGET)) {
             promoteWithoutSql(before, terms, lastCheck);
         } else if (isPromoting() || session.isPrimary()) {
             // A promotion that something else has begun must be verified like any other.

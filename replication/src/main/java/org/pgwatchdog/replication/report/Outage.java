@@ -25,9 +25,15 @@ public final class Outage {
     public static boolean needsPromotion(Report server) {
         Replay replay = server.details().measurements().replay();
         return server.is(Report.State.STANDBY)
-                || (server.is(Report.State.STARTING)
-                        && server.has(Details.Flag.ISOLATED)
+                || (startsWithoutSource(server)
                         && replay.pending()
                         && replay.idleMillis() >= IDLE_MILLIS);
+    }
+
+    /// Whether this starting server receives no WAL. A former primary is isolated, unless an interrupted promotion has ended that.
+    public static boolean startsWithoutSource(Report server) {
+        OwnPromotion begun = server.details().measurements().promotion();
+        return server.is(Report.State.STARTING)
+                && (server.has(Details.Flag.ISOLATED) || (begun != null && begun.timeline() == 0));
     }
 }

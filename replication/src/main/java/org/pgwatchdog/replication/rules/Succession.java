@@ -503,7 +503,10 @@ public final class Succession {
         // with many open subtransactions. Its position is known from its files.
         List<Report> starting =
                 all.stream()
-                        .filter(one -> one.is(State.STARTING) && one.has(Flag.ISOLATED))
+                        .filter(Outage::startsWithoutSource)
+                        .filter(one ->
+                                one.has(Flag.ISOLATED)
+                                        || promotions.epoch().awaitsVerificationOf(one.backend()))
                         .toList();
         return starting.isEmpty()
                 ? step
