@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.pgwatchdog.core.model.WatchdogState;
@@ -54,6 +55,65 @@ final class RecoveryScenariosTest extends ScenarioFixture {
         assertThat(play(Mutant.NONE, 3, scenario)).isEmpty();
     }
 
+    /// Pgpool-II has all backends, and does not answer while it searches for a primary.
+    @Test
+    void theFirstLeaderAfterAPowerFailureDoesNotWaitForPgpool() {
+        Runnable scenario =
+                () -> {
+                    world.cluster.detach(c.id);
+                    run.pass(3000);
+                    world.databases.forEach(world.faults::powerOff);
+                    world.databases.forEach(world.faults::powerOn);
+                    assertThat(timeUntilPromotion()).isLessThan(8000);
+                    run.pass(FAILOVER);
+                    assertThat(world.cluster.isAttached(c.id)).isFalse();
+                };
+        assertThat(play(Mutant.NONE, 3, scenario)).isEmpty();
+    }
+
+    @Test
+    void oneOfTwoHostsContinuesPromptlyAfterAPowerFailure() {
+        Runnable scenario =
+                () -> {
+                    world.databases.forEach(world.faults::powerOff);
+                    world.faults.powerOn(b);
+                    assertThat(timeUntil(() -> world.cluster.leader().isPresent()))
+                            .isBetween(5000L, 7000L);
+                    assertThat(timeUntilPromotion()).isLessThan(8000);
+                    run.pass(FAILOVER);
+                    world.faults.powerOn(a);
+                };
+        assertThat(play(Mutant.NONE, 2, scenario)).isEmpty();
+    }
+
+    /// The first promotion has already ended the isolation of the server, which accepts no connections as a standby.
+    @Test
+    void anInterruptedPromotionWithoutSqlIsRepeated() {
+        Runnable scenario =
+                () -> {
+                    world.faults.powerOff(b);
+                    run.pass(FAILOVER);
+                    a.overflowed = true;
+                    a.crash();
+                    run.passUntil(a::isPromoting);
+                    world.faults.powerOff(a);
+                    world.faults.powerOn(a);
+                    run.awaitService(Availability.NEEDLESS_WAIT, 30_000);
+                    world.faults.powerOn(b);
+                };
+        assertThat(play(Mutant.NONE, 2, scenario)).isEmpty();
+    }
+
+    private long timeUntilPromotion() {
+        return timeUntil(() -> world.databases.stream().anyMatch(SimPostgres::isPromoting));
+    }
+
+    private long timeUntil(BooleanSupplier condition) {
+        long start = world.now();
+        run.passUntil(condition);
+        return world.now() - start;
+    }
+
     private Optional<SimPostgres> hostIn(WatchdogState state) {
         return world.cluster.nodes().stream()
                 .filter(node -> node.core.state().localNode().state() == state)
@@ -86,6 +146,7 @@ final class RecoveryScenariosTest extends ScenarioFixture {
     void anOperatorCanReturnToAnAbandonedTimeline() {
         Runnable scenario =
                 () -> {
+                    run.passUntil(() -> a.end == b.end);
                     world.faults.powerOff(a);
                     world.faults.powerOff(b);
                     world.faults.powerOn(b);
