@@ -28,7 +28,7 @@ record RecordedPrimary(ClusterServers databases, Cluster cluster) implements Rec
         if (elected) {
             record = claim(record).orElse(record);
         }
-        return Optional.of(judge(record, running));
+        return judge(record, running);
     }
 
     private Decision withoutRecord() {
@@ -43,12 +43,12 @@ record RecordedPrimary(ClusterServers databases, Cluster cluster) implements Rec
                 .filter(stored -> !stored.base().isUnknown());
     }
 
-    private Decision judge(FullRecord record, List<Integer> running) {
+    private Optional<Decision> judge(FullRecord record, List<Integer> running) {
         ClusterRecord base = record.base();
         List<Integer> others = running.stream().filter(id -> id != base.primary()).toList();
         ClusterView view = others.isEmpty() ? ClusterView.OUT_OF_TOUCH : cluster.view();
         if (!view.inTouch() || cluster.isInMaintenance()) {
-            return naming(record, List.of());
+            return Optional.of(naming(record, List.of()));
         }
         for (int id : others) {
             // A failover that waits for an operator has disconnected the standbys, so a promotion
@@ -57,22 +57,28 @@ record RecordedPrimary(ClusterServers databases, Cluster cluster) implements Rec
             if ((fillsVacancy || id == view.primary()) && !base.replaced().contains(id)) {
                 Report server = databases.look(id);
                 if (record.mayAdopt(server, databases.names())) {
-                    return adopt(record, server, fillsVacancy);
+                    return adopt(record, server, fillsVacancy).or(() -> afterFailedWrite(record));
                 }
             }
         }
-        return naming(record, others);
+        return Optional.of(naming(record, others));
     }
 
     /// The backend status names an unrecorded primary after maintenance mode, and after a forced promotion that could not be recorded.
-    private Decision adopt(FullRecord record, Report server, boolean fillsVacancy) {
+    ///
+    /// @return empty if the record could not be written
+    private Optional<Decision> adopt(FullRecord record, Report server, boolean fillsVacancy) {
         if (!fillsVacancy && !record.base().bound().isReachedBy(server)) {
-            return claim(record)
-                    .map(stored -> naming(stored, List.of(server.backend())))
-                    .orElseGet(this::withoutRecord);
+            return claim(record).map(stored -> naming(stored, List.of(server.backend())));
         }
-        FullRecord stored = enter(record, server);
-        return stored.base().isUnknown() ? withoutRecord() : naming(stored, List.of());
+        return Optional.of(enter(record, server))
+                .filter(stored -> !stored.base().isUnknown())
+                .map(stored -> naming(stored, List.of()));
+    }
+
+    /// With stored members, no promotion bypasses the record, so the leader asks again.
+    private Optional<Decision> afterFailedWrite(FullRecord record) {
+        return record.members().isStored() ? Optional.empty() : Optional.of(withoutRecord());
     }
 
     /// Stores this server as the primary, with the outcomes of `RecordStore.replace`.

@@ -2,6 +2,8 @@ package org.pgwatchdog.simulator.replication;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -61,6 +63,31 @@ final class MemberScenariosTest extends ScenarioFixture {
                     operator.bringBack(List.of(c), 0);
                     operator.awaitCompletion();
                     assertThat(members().voters()).containsExactly(0, 1, 3);
+                };
+
+        assertThat(play(Mutant.NONE, scenario)).isEmpty();
+    }
+
+    @Test
+    void aPromotionByHandGetsNoPermitUntilItIsRecorded() {
+        Runnable scenario =
+                () -> {
+                    operator.add();
+                    operator.awaitCompletion();
+                    SimPostgres d = world.databases.get(3);
+                    stall(20_000, b, c, d);
+                    run.pass(19_000);
+                    world.faults.powerOff(a);
+                    run.pass(FAILOVER);
+                    SimPostgres chosen =
+                            Collections.max(List.of(b, c, d), Comparator.comparing(one -> one.end));
+                    world.hosts.forEach(host -> host.losesProposalsUntil = world.now() + 6000);
+                    world.checker.promotedByHand();
+                    chosen.promote();
+                    run.pass(5000);
+                    assertThat(record().primary()).isEqualTo(a.id);
+                    run.awaitService(Checker.NOT_WELL, 20_000);
+                    assertThat(record().primary()).isEqualTo(chosen.id);
                 };
 
         assertThat(play(Mutant.NONE, scenario)).isEmpty();
