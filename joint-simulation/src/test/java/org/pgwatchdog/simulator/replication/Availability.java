@@ -25,7 +25,9 @@ final class Availability {
         /// The replacement of a successor must have all WAL that the successor had to have, even if some of it was never acknowledged.
         REQUIRED_WAL_IS_MISSING,
         /// Only a server that was promoted and then replaced has all commits. Its timeline is never continued automatically.
-        ONLY_AN_ABANDONED_TIMELINE
+        ONLY_AN_ABANDONED_TIMELINE,
+        /// The survivors have diverged from each other, and a record without epochs does not say which one the lost primary has followed.
+        DIVERGED_WITHOUT_EPOCHS
     }
 
     /// Those that have kept clients waiting in this run.
@@ -157,9 +159,19 @@ final class Availability {
                         .isPresent();
     }
 
+    private boolean hasDiverged(SimPostgres server) {
+        return readable()
+                .anyMatch(other ->
+                        !server.branch.isOrFollows(other.branch)
+                                && !other.branch.isOrFollows(server.branch));
+    }
+
     private Optional<Exemption> obstacleToReplacing(SimPostgres recorded) {
         if (readable().noneMatch(this::hasRequiredWal)) {
             return Optional.of(Exemption.REQUIRED_WAL_IS_MISSING);
+        }
+        if (!world.checker.lastEpoch().isStored() && readable().anyMatch(this::hasDiverged)) {
+            return Optional.of(Exemption.DIVERGED_WITHOUT_EPOCHS);
         }
         return Optional.of(Exemption.ONLY_AN_ABANDONED_TIMELINE)
                 .filter(_ ->

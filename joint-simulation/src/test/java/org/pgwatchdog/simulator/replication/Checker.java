@@ -264,7 +264,7 @@ final class Checker {
 
     /// In the middle of a write, no version may be on a majority.
     private boolean isRecordedOtherThan(int backend) {
-        ClusterRecord inEffect = storedRecord().orElse(lastRecord);
+        ClusterRecord inEffect = recordInEffect();
         return inEffect.isInUse() && inEffect.primary() != backend;
     }
 
@@ -347,7 +347,7 @@ final class Checker {
     }
 
     void keeperAsksToAttach(int backend) {
-        ClusterRecord known = storedRecord().orElse(lastRecord);
+        ClusterRecord known = recordInEffect();
         // The keeper may have read the operator's own attachment before this checker has seen it.
         boolean isRevoked =
                 world.hosts.stream()
@@ -445,6 +445,11 @@ final class Checker {
     /// The record that a majority has with the same ballot.
     Optional<ClusterRecord> storedRecord() {
         return storedVersion().map(FullRecord::base);
+    }
+
+    /// While a write is under way, no version may be on a majority. The previous one then still applies.
+    private ClusterRecord recordInEffect() {
+        return storedRecord().orElse(lastRecord);
     }
 
     /// Hosts that have left keep earlier versions, which must not count.
@@ -567,8 +572,7 @@ final class Checker {
                         .anyMatch(one ->
                                 one.streamsFrom(primary)
                                         && one.host.site.equals(database.host.site));
-        // In the middle of a write, no version may be on a majority.
-        ClusterRecord inEffect = storedRecord().orElse(lastRecord);
+        ClusterRecord inEffect = recordInEffect();
         boolean isProtected = inEffect.primary() == primary && !inEffect.standbys().isEmpty();
         if (streams && !isProtected) {
             return Optional.of("no synchronous standby is recorded: " + inEffect);
@@ -652,10 +656,7 @@ final class Checker {
 
     private boolean isLeftOut(int backend) {
         return world.plan.isManaged()
-                ? everDetached.contains(backend)
-                        && storedRecord()
-                                .filter(record -> record.detached().contains(backend))
-                                .isPresent()
+                ? everDetached.contains(backend) && recordInEffect().detached().contains(backend)
                 : detachedAt.containsKey(backend);
     }
 
