@@ -63,10 +63,10 @@ final class JointSeedsTest {
 
     @ParameterizedTest
     @CsvSource({
-        "LETS_A_DIVERGED_STANDBY_CONNECT, 161",
+        "LETS_A_DIVERGED_STANDBY_CONNECT, 312",
         "PROMOTES_AT_A_RECOVERY_TARGET, 207",
         "PROMOTES_AT_A_DAMAGED_RECORD, 73",
-        "READS_ONLY_THE_RUNNING_SETTING, 218"
+        "READS_ONLY_THE_RUNNING_SETTING, 226"
     })
     void aLossOfRelease020IsCaught(Mutant mutant, long firstSeed) {
         Seeds.requireCaught(mutant, firstSeed, seed -> play(World.withWalFaults(seed, mutant)));
@@ -76,8 +76,8 @@ final class JointSeedsTest {
     @CsvSource({
         "LOSES_THE_RECORD_IN_A_POWER_FAILURE, 12",
         "COMMITS_ALONE_WITHOUT_THE_RECORD, 4",
-        "IGNORES_THE_RECORD, 593",
-        "STORES_THE_RECORD_ON_ONE_HOST, 0",
+        "IGNORES_THE_RECORD, 688",
+        "STORES_THE_RECORD_ON_ONE_HOST, 4",
         "ADDS_A_STANDBY_WITHOUT_THE_RECORD, 76",
         "DOES_NOT_WAIT_FOR_THE_CHECKPOINTER, 35"
     })

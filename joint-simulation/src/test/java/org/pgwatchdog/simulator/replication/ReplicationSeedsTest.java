@@ -31,7 +31,7 @@ final class ReplicationSeedsTest {
         "ASKS_FOR_NO_SLOT, 137",
         "KEEPS_ALL_SLOTS, 0",
         "TAKES_A_SHUTDOWN_FOR_A_CRASH, 14",
-        "IGNORES_THE_LOSS_LIMIT, 47",
+        "IGNORES_THE_LOSS_LIMIT, 127",
         "STARTS_A_FORMER_PRIMARY_WITH_THE_ARCHIVE, 52",
         "CUTS_NO_STANDBY_OFF, 101"
     })
