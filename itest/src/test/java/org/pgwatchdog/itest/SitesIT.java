@@ -32,6 +32,7 @@ class SitesIT {
                 assertThat(hosts.status())
                         .contains("ready for a site switchover")
                         .doesNotContain("DIFFERS");
+                warnOfUnloggedData(hosts);
                 switchThereAndBack(sites);
 
                 List<String> received = breakLink(sites);
@@ -175,6 +176,16 @@ class SitesIT {
                 sites.awaitActive(sites.west);
             }
         }
+    }
+
+    private static void warnOfUnloggedData(InstalledCluster hosts) {
+        hosts.sql(0, "CREATE UNLOGGED TABLE drafts AS SELECT 1");
+        for (String command : List.of("site switchover west", "node remove 0")) {
+            assertThat(hosts.sh(1, "pgwatchdog " + command + " --dry-run 2>&1"))
+                    .contains("empties the unlogged tables", "drafts", "nothing was changed");
+        }
+        assertThat(hosts.sh(1, "pgwatchdog node remove 2 --dry-run 2>&1")).doesNotContain("drafts");
+        hosts.sql(0, "DROP TABLE drafts");
     }
 
     private static void switchThereAndBack(TwoSites sites) {

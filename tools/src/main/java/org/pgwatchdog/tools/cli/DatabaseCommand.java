@@ -60,9 +60,7 @@ final class DatabaseCommand extends CommandGroup {
         @Option(names = "--to", paramLabel = "BACKEND", description = TO)
         private @Nullable String to;
 
-        @Option(
-                names = "--yes",
-                description = "Do not ask before logical replication slots are lost.")
+        @Option(names = "--yes", description = LossWarning.YES)
         private boolean confirmed;
 
         private int successor;
@@ -77,14 +75,12 @@ final class DatabaseCommand extends CommandGroup {
             int primary = known.primary();
             return primary < 0 || primary == successor
                     ? known.logicalSlots()
-                    : known.ofSwitchover(listUnlogged(primary));
+                    : known.ofSwitchover(LossWarning.listUnlogged(daemon, primary));
         }
 
         @Override
         boolean isConfirmed(Losses known) {
-            return confirmed
-                    || known.logicalSlots().isEmpty()
-                    || Terminal.confirms("Switch over anyway?");
+            return confirmed || LossWarning.acceptsLossOfSlots(known);
         }
 
         @Override
@@ -109,7 +105,7 @@ final class DatabaseCommand extends CommandGroup {
             if (known.primary() < 0) {
                 return List.of();
             }
-            Reply unlogged = listUnlogged(-1);
+            Reply unlogged = LossWarning.listUnlogged(daemon, -1);
             boolean isElsewhere = unlogged.succeeded() && unlogged.report().backend() < 0;
             return isElsewhere ? List.of() : known.ofSwitchover(unlogged);
         }

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.OptionalInt;
 import org.pgwatchdog.bridge.conf.WatchdogSettings;
 import org.pgwatchdog.command.files.DurableFiles;
 import org.pgwatchdog.command.files.FileMetadata;
@@ -15,6 +16,7 @@ import org.pgwatchdog.daemon.members.MemberRequest;
 import org.pgwatchdog.daemon.members.MembersFile;
 import org.pgwatchdog.replication.membership.Members;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -46,9 +48,20 @@ final class NodeCommand extends CommandGroup {
         @Parameters(paramLabel = "HOST", description = "The host or the ID of the node.")
         private String host = "";
 
+        @Mixin private final LossWarning warning = new LossWarning();
+
+        @Option(names = "--yes", description = LossWarning.YES)
+        private boolean confirmed;
+
         @Override
         public Integer call() throws IOException, BadConfiguration {
             int id = hosts.node(host);
+            OptionalInt end =
+                    warning.showSwitchover(this, known -> known.primary() == id, confirmed);
+            return end.isPresent() ? end.getAsInt() : remove(id);
+        }
+
+        private int remove(int id) throws IOException, BadConfiguration {
             String name = "node " + hosts.known().nodes().label(id);
             Members members =
                     daemon.members(MemberRequest.of(MemberRequest.Kind.REMOVE, List.of(id)))

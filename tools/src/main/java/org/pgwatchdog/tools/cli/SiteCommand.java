@@ -2,12 +2,15 @@ package org.pgwatchdog.tools.cli;
 
 import java.io.IOException;
 import java.time.Duration;
+import java.util.OptionalInt;
 import org.pgwatchdog.command.time.TimeLimit;
 import org.pgwatchdog.command.time.Waits;
 import org.pgwatchdog.daemon.members.MemberReply;
 import org.pgwatchdog.daemon.members.MemberRequest;
 import org.pgwatchdog.replication.membership.Members;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /// `pgwatchdog site`.
@@ -39,8 +42,25 @@ final class SiteCommand extends CommandGroup {
         @Parameters(paramLabel = "NAME", description = "The site, as pgwatchdog status shows it.")
         private String site = "";
 
+        @Mixin private final LossWarning warning = new LossWarning();
+
+        @Option(names = "--yes", description = LossWarning.YES)
+        private boolean confirmed;
+
         @Override
         public Integer call() throws IOException, BadConfiguration {
+            Members members = daemon.members(MemberRequest.list()).members();
+            OptionalInt end =
+                    warning.showSwitchover(
+                            this,
+                            known ->
+                                    members.sites().contains(site)
+                                            && !members.siteOf(known.primary()).equals(site),
+                            confirmed);
+            return end.isPresent() ? end.getAsInt() : switchOver();
+        }
+
+        private int switchOver() throws IOException, BadConfiguration {
             long begun = daemon.members(MemberRequest.switchTo(site)).members().generation();
             var time = new TimeLimit(LIMIT);
             do {
