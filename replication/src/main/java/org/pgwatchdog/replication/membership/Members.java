@@ -23,9 +23,6 @@ public record Members(long generation, int nextId, List<String> recoveries, List
     /// Pgpool-II has this many backend numbers.
     public static final int IDS = 128;
 
-    /// From this size on, a quorum survives the loss of two hosts.
-    private static final int HOSTS_FOR_TWO_CONFIRMATIONS = 5;
-
     /// A forced change skips this many generations, because the lost hosts may have made changes of which no survivor knows.
     private static final long SKIPPED_BY_FORCE = 1000;
 
@@ -40,9 +37,10 @@ public record Members(long generation, int nextId, List<String> recoveries, List
                 0, hosts.stream().mapToInt(Member::id).max().orElse(-1) + 1, List.of(), hosts);
     }
 
-    /// How many standbys confirm each commit in a cluster of this size, unless the operator has chosen a number.
+    /// How many standbys confirm each commit in a cluster of this size, unless the operator has chosen a number. A commit then survives
+    /// every failure that leaves a quorum.
     public static int usualConfirmations(int hosts) {
-        return hosts >= HOSTS_FOR_TWO_CONFIRMATIONS ? 2 : 1;
+        return Math.max(1, (hosts - 1) / 2);
     }
 
     public boolean isStored() {

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.pgwatchdog.replication.epoch.FullCopy;
 import org.pgwatchdog.replication.epoch.FullRecord;
@@ -29,6 +30,12 @@ class MembersTest {
     @ValueSource(strings = {"a'b", "a\\b", "a\nb"})
     void aNameThatWouldChangeTheSyntaxOfAFileIsRefused(String name) {
         assertThat(MembersText.isValidName(name)).isFalse();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, 1", "2, 1", "4, 1", "5, 2", "6, 2", "7, 3"})
+    void aCommitSurvivesEveryFailureThatLeavesAQuorum(int hosts, int confirmations) {
+        assertThat(Members.usualConfirmations(hosts)).isEqualTo(confirmations);
     }
 
     @Test

@@ -5,6 +5,7 @@ import java.util.Optional;
 import org.pgwatchdog.bridge.conf.PgpoolConf;
 import org.pgwatchdog.bridge.conf.SynchronousSetting;
 import org.pgwatchdog.bridge.conf.WitnessSettings;
+import org.pgwatchdog.replication.membership.Members;
 
 /// Derives `replication_synchronous` and its count from the number of votes, also when a later run changes that number.
 ///
@@ -83,8 +84,7 @@ record SynchronousLines(Configuration conf, SetupRequest request, int nodes, Lis
         }
     }
 
-    /// Enough standbys must confirm each commit for it to survive every failure that leaves a quorum.
     private static String countFor(int backends) {
-        return Integer.toString(Math.max(1, (backends - 1) / 2));
+        return Integer.toString(Members.usualConfirmations(backends));
     }
 }
