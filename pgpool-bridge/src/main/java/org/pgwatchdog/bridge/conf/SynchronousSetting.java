@@ -39,9 +39,13 @@ public enum SynchronousSetting {
     /// Only warns, because a node must still start after an operator has removed a node or the witness store in an emergency.
     static void judge(ConfigValues values) {
         if (of(values) == OFF) {
-            return;
-        }
-        if (!values.flag(ReplicationSettings.MANAGE)) {
+            if (values.flag(ClusterSection.STORED_MEMBERS)) {
+                values.warning(
+                        NAME,
+                        "is off, so this cluster can neither change its stored members nor force its quorum",
+                        "'on' or 'strict'");
+            }
+        } else if (!values.flag(ReplicationSettings.MANAGE)) {
             values.warning(NAME, "has no effect, because manage_replication is off", "'off'");
         } else if (values.indexes("hostname").size() < NODES_MIN
                 && values.isMissing(WitnessSettings.KEY)

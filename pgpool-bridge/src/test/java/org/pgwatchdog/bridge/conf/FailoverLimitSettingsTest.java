@@ -88,11 +88,24 @@ class FailoverLimitSettingsTest {
                 .contains("'off', 'on', 'strict'");
     }
 
+    @Test
+    void storedMembersWithoutSynchronousReplicationCauseAWarning() throws IOException {
+        String stored = ON + "watchdog_stored_members = on\n";
+
+        assertThat(warnings(stored, "force its quorum")).hasSize(1);
+        assertThat(warnings(stored + "replication_synchronous = on\n", "force its quorum"))
+                .isEmpty();
+    }
+
     private List<String> ignored(String lines) throws IOException {
+        return warnings(lines, "because manage_replication is off");
+    }
+
+    private List<String> warnings(String lines, String words) throws IOException {
         var loaded =
                 (SettingsResult.Loaded) ConfFiles.load(directory, ConfFiles.THREE_NODES + lines);
         return ConfFiles.shown(directory, loaded.warnings()).stream()
-                .filter(warning -> warning.contains("because manage_replication is off"))
+                .filter(warning -> warning.contains(words))
                 .toList();
     }
 }

@@ -17,11 +17,15 @@ record WitnessLines(Configuration conf, SetupRequest request, List<String> notes
                 .isPresent();
     }
 
-    void addTo(OwnFile own) {
+    void addTo(OwnFile own) throws SetupRefusal {
         if (request.witnessStore().isEmpty()) {
             return;
         }
         String store = request.witnessStore().get();
+        if (!store.isEmpty() && conf.storesMembers()) {
+            throw new SetupRefusal(
+                    "the cluster stores its members, so a witness store would have no vote. Leave --witness out, and add a third host (docs/operate/hosts.md)");
+        }
         own.require(WitnessSettings.KEY, store, "the third vote, as --witness says");
         if (store.isEmpty()) {
             if (conf.text(WitnessSettings.KEY).isPresent()) {

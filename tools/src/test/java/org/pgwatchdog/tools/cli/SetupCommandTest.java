@@ -195,6 +195,15 @@ class SetupCommandTest {
     }
 
     @Test
+    void aWitnessStoreIsRefusedIfTheClusterStoresItsMembers() throws IOException {
+        Files.writeString(pool, WATCHDOG + BACKEND + "watchdog_stored_members = on\n");
+
+        assertThat(execute("--witness", "s3://votes/billing")).isEqualTo(2);
+
+        assertThat(err.toString()).contains("a witness store would have no vote");
+    }
+
+    @Test
     void aWitnessStoreThatIsNoneIsRefused() throws IOException {
         Files.writeString(pool, WATCHDOG + BACKEND);
 
