@@ -25,7 +25,7 @@ import org.pgwatchdog.replication.configuration.StoredChange;
 
 /// Sends and answers the requests for a [ConfigurationChange]. Thread-safe.
 ///
-/// A request between nodes is limited to 1 kB, but a reply is not. The sender therefore names only a ticket, and the receiver
+/// A node of release 0.2.0 accepts no request of more than 1 kB. The sender therefore names only a ticket, and the receiver
 /// fetches the change with it. A change can make PostgreSQL run commands, so both requests need TLS.
 final class ConfigurationRequests {
     private static final String PREFIX = "configuration ";
