@@ -170,7 +170,9 @@ final class Availability {
         if (readable().noneMatch(this::hasRequiredWal)) {
             return Optional.of(Exemption.REQUIRED_WAL_IS_MISSING);
         }
-        if (!world.checker.lastEpoch().isStored() && readable().anyMatch(this::hasDiverged)) {
+        if (!world.checker.lastEpoch().isStored()
+                && readable().noneMatch(one -> one.branch.equals(recorded.branch))
+                && readable().anyMatch(this::hasDiverged)) {
             return Optional.of(Exemption.DIVERGED_WITHOUT_EPOCHS);
         }
         return Optional.of(Exemption.ONLY_AN_ABANDONED_TIMELINE)
