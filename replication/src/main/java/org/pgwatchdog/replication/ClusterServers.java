@@ -469,7 +469,7 @@ final class ClusterServers implements AutoCloseable {
     private void confirmPromotion(ManagedServer database, Terms terms) throws StepFailure {
         epochs().requireCurrent(terms);
         if (cluster.hasDaemon(database.member().backend())) {
-            database.promotion().begin(terms.epoch());
+            database.promotion().begin(terms.epoch(), database.lastReport().timeline());
         }
     }
 

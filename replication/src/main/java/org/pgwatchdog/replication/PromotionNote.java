@@ -20,12 +20,15 @@ import org.slf4j.LoggerFactory;
 final class PromotionNote {
     private static final Logger LOG = LoggerFactory.getLogger(PromotionNote.class);
     private static final String TEXT =
-            "pgwatchdog promotion 1\nepoch=%1$s.required=%2$s-%3$s.timeline=%4$s\n";
+            "pgwatchdog promotion 1\nepoch=%1$s.required=%2$s-%3$s.timeline=%4$s.from=%5$s\n";
     private static final Pattern FORM =
-            Pattern.compile(TEXT.replaceAll("%[1-4]\\$s", "([0-9]{1,18})"));
+            Pattern.compile(TEXT.replaceAll("%[1-5]\\$s", "([0-9]{1,18})"));
 
     private final Optional<ServerControl> local;
-    private volatile @Nullable OwnPromotion current;
+    private volatile @Nullable Entry current;
+
+    /// @param from the server's timeline before the promotion. It may be the result of an earlier promotion, whose note this one replaces
+    private record Entry(OwnPromotion promotion, long from) {}
 
     /// Reads the file.
     ///
@@ -35,11 +38,11 @@ final class PromotionNote {
         try {
             Matcher form = FORM.matcher(local.isPresent() ? local.get().promotionNote() : "");
             if (form.matches()) {
+                var required = new WalPosition(number(form, 2), number(form, 3));
                 current =
-                        new OwnPromotion(
-                                number(form, 1),
-                                new WalPosition(number(form, 2), number(form, 3)),
-                                number(form, 4));
+                        new Entry(
+                                new OwnPromotion(number(form, 1), required, number(form, 4)),
+                                number(form, 5));
             }
         } catch (IOException e) {
             LOG.debug("could not read the epoch of the last promotion", e);
@@ -52,10 +55,11 @@ final class PromotionNote {
 
     /// Adds the promotion to a report, unless the server has got its timeline in another way, such as a restore.
     Report addTo(Report report) {
-        OwnPromotion own = current;
-        if (own == null) {
+        Entry entry = current;
+        if (entry == null) {
             return report;
         }
+        OwnPromotion own = entry.promotion();
         boolean wroteItsTimeline =
                 report.is(Report.State.PRIMARY)
                         || report.is(Report.State.UNKNOWN)
@@ -63,25 +67,28 @@ final class PromotionNote {
         boolean applies =
                 own.timeline() > 0
                         ? report.timeline() == own.timeline()
-                        : (wroteItsTimeline || report.timeline() == own.required().timeline());
+                        : (wroteItsTimeline || report.timeline() == entry.from());
         return applies
                 ? report.with(report.details().with(report.details().measurements().with(own)))
                 : report;
     }
 
     /// Must precede the promotion.
-    void begin(Epoch epoch) {
+    ///
+    /// @param timeline the timeline on which the server is
+    void begin(Epoch epoch, long timeline) {
         boolean matters = epoch.isStored() || !epoch.required().equals(Report.NOWHERE);
-        store(matters ? new OwnPromotion(epoch.number(), epoch.required(), 0) : null);
+        var promotion = new OwnPromotion(epoch.number(), epoch.required(), 0);
+        store(matters ? new Entry(promotion, timeline) : null);
     }
 
     /// Adds the timeline of a primary whose promotion has been verified, or that an operator has accepted.
     synchronized void complete(Report primary) {
-        OwnPromotion own = current;
-        if (own != null
-                && own.timeline() == 0
-                && own.equals(primary.details().measurements().promotion())) {
-            store(new OwnPromotion(own.epoch(), own.required(), primary.timeline()));
+        Entry entry = current;
+        OwnPromotion own = primary.details().measurements().promotion();
+        if (entry != null && own != null && own.timeline() == 0 && own.equals(entry.promotion())) {
+            var verified = new OwnPromotion(own.epoch(), own.required(), primary.timeline());
+            store(new Entry(verified, entry.from()));
         }
     }
 
@@ -90,25 +97,27 @@ final class PromotionNote {
         store(null);
     }
 
-    private synchronized void store(@Nullable OwnPromotion next) {
+    private synchronized void store(@Nullable Entry next) {
         if (local.isEmpty() || Objects.equals(next, current)) {
             return;
         }
         current = next;
         try {
-            local.get()
-                    .notePromotion(
-                            next == null
-                                    ? ""
-                                    : TEXT.formatted(
-                                            next.epoch(),
-                                            next.required().timeline(),
-                                            next.required().offset(),
-                                            next.timeline()));
+            local.get().notePromotion(next == null ? "" : format(next));
         } catch (IOException e) {
             LOG.warn(
                     "could not store the epoch of the last promotion in state_dir: {}",
                     e.toString());
         }
+    }
+
+    private static String format(Entry entry) {
+        OwnPromotion own = entry.promotion();
+        return TEXT.formatted(
+                own.epoch(),
+                own.required().timeline(),
+                own.required().offset(),
+                own.timeline(),
+                entry.from());
     }
 }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
 import java.util.Set;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -268,6 +269,25 @@ final class JointScenariosTest extends ScenarioFixture {
     /// The first successor is lost with much WAL, and the second one begins the same timeline ID at the same LSN.
     @Test
     void aTwinOfTheClustersTimelineIsNotPromoted() {
+        revealsTwin(_ -> {});
+    }
+
+    /// The second promotion ends the isolation that has marked the twin as a former primary.
+    @Test
+    void aTwinIsNotPromotedAfterAnInterruptedSecondPromotion() {
+        revealsTwin(twin -> {
+            twin.crash();
+            twin.holdBack();
+            twin.promotesFrom = world.now() + FAILOVER;
+            twin.start(true);
+            twin.host.startDaemon();
+            run.passUntil(twin::isPromoting);
+            assertThat(twin.isolated).as("isolated").isFalse();
+            twin.promotesFrom = 0;
+        });
+    }
+
+    private void revealsTwin(Consumer<SimPostgres> beforeItsLoss) {
         Runnable scenario =
                 () -> {
                     world.archiveFailsUntil = Long.MAX_VALUE;
@@ -277,6 +297,7 @@ final class JointScenariosTest extends ScenarioFixture {
                     twin.host.killDaemon();
                     run.passUntil(twin::isPrimary);
                     twin.write(1000);
+                    beforeItsLoss.accept(twin);
                     world.faults.powerOff(twin);
                     run.awaitService(Checker.NOT_WELL, FAILOVER);
                     SimPostgres second = world.databases.get(record().primary());

@@ -10,7 +10,6 @@ import org.pgwatchdog.database.WalPosition;
 import org.pgwatchdog.replication.report.OwnPromotion;
 import org.pgwatchdog.replication.report.WalEnd;
 import org.pgwatchdog.replication.rules.ClusterRecord;
-import org.pgwatchdog.replication.rules.Details;
 import org.pgwatchdog.replication.rules.Report;
 import org.pgwatchdog.replication.rules.WalHistory;
 
@@ -142,7 +141,7 @@ public record Promotions(
     /// abandoned promotion cannot have confirmed a later commit, and all earlier ones lie before the required position.
     public Report withoutAbandonedWal(Report server) {
         OptionalLong from = abandonedFrom(server);
-        if (from.orElse(0) <= 0 || !server.has(Details.Flag.ISOLATED)) {
+        if (from.orElse(0) <= 0 || !OwnPromotion.hasHadNoSource(server)) {
             return server;
         }
         long needed =

@@ -1,6 +1,5 @@
 package org.pgwatchdog.replication.report;
 
-import org.pgwatchdog.replication.rules.Details;
 import org.pgwatchdog.replication.rules.Report;
 
 /// Decides from its report whether the cluster's primary can return to service by itself.
@@ -30,10 +29,8 @@ public final class Outage {
                         && replay.idleMillis() >= IDLE_MILLIS);
     }
 
-    /// Whether this starting server receives no WAL. A former primary is isolated, unless an interrupted promotion has ended that.
+    /// Whether this starting server receives no WAL.
     public static boolean startsWithoutSource(Report server) {
-        OwnPromotion begun = server.details().measurements().promotion();
-        return server.is(Report.State.STARTING)
-                && (server.has(Details.Flag.ISOLATED) || (begun != null && begun.timeline() == 0));
+        return server.is(Report.State.STARTING) && OwnPromotion.hasHadNoSource(server);
     }
 }
