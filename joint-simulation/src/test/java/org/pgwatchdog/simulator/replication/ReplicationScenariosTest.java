@@ -131,6 +131,31 @@ final class ReplicationScenariosTest extends ScenarioFixture {
     }
 
     @Test
+    void aLeaderTerminatesItsOwnPrimaryIfAHeldBackServerHasReplacedIt() {
+        Runnable scenario =
+                () -> {
+                    world.cluster.loseLeader();
+                    run.pass(10_000);
+                    world.cluster.loseLeader();
+                    run.pass(10_000);
+                    a.host.cutUntil = Long.MAX_VALUE;
+                    run.passUntil(b::isPrimary);
+                    run.pass(3000);
+                    a.host.killDaemon();
+                    a.host.startDaemon();
+                    run.pass(20_000);
+                    world.faults.powerOff(b);
+                    world.faults.powerOn(b);
+                    a.host.cutUntil = 0;
+                    run.pass(FAILOVER);
+                    assertThat(leader()).isEqualTo(a.host);
+                    assertThat(b.isPrimary()).isTrue();
+                };
+        assertThat(playWithoutRecord(Mutant.NONE, planWithoutRecord(2, 1, true), scenario))
+                .isEmpty();
+    }
+
+    @Test
     void theFormerPrimaryWaitsUntilItsFrozenSuccessorIsDetached() {
         Runnable scenario =
                 () -> {

@@ -185,15 +185,16 @@ public final class PrimaryGuard {
         PrimaryPermits permits = cluster.permits();
         if (cluster.leadsLocally() && cluster.lease().permits()) {
             resume(permits.resumingOf(report()));
-            if (!permits.isDecidedFor(guarded)) {
-                return;
+            if (permits.isDecidedFor(guarded)) {
+                MonotonicTime end =
+                        permits.isLimited() && !isIndispensable()
+                                ? cluster.lease().ends()
+                                : MonotonicTime.NEVER;
+                permit(permits.allowedOf(guarded), end);
+                permits.noteIssued(allowed);
             }
-            MonotonicTime end =
-                    permits.isLimited() && !isIndispensable()
-                            ? cluster.lease().ends()
-                            : MonotonicTime.NEVER;
-            permit(permits.allowedOf(guarded), end);
-            permits.noteIssued(allowed);
+            // As on other nodes, this does not wait for a holder: an outdated primary may be what
+            // prevents the choice.
             end(permits.endingOf(report()), permits.isOrderly());
         } else if (isIndispensable() && until.equals(MonotonicTime.ZERO)) {
             permit(guarded, MonotonicTime.NEVER);
