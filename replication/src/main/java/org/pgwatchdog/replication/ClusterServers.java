@@ -15,6 +15,7 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.IntPredicate;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import org.pgwatchdog.command.scheduling.Scheduler;
@@ -262,6 +263,12 @@ final class ClusterServers implements AutoCloseable {
     boolean wasToldToPromote(int backend) {
         ManagedServer database = direct.get(backend);
         return database != null && database.wasToldToPromote();
+    }
+
+    /// See [Promoter#whileResuming].
+    <T> T whileResuming(int backend, Supplier<T> promotion) {
+        ManagedServer database = direct.get(backend);
+        return database == null ? promotion.get() : database.whileResuming(promotion);
     }
 
     /// What an automatic failover would do now.

@@ -6,6 +6,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Supplier;
 import org.pgwatchdog.command.progress.LongStep;
 import org.pgwatchdog.command.progress.StepProgress;
 import org.pgwatchdog.command.scheduling.Scheduler;
@@ -190,6 +191,10 @@ final class ManagedServer implements AutoCloseable {
 
     boolean wasToldToPromote() {
         return promoter.wasToldRecently();
+    }
+
+    <T> T whileResuming(Supplier<T> promotion) {
+        return promoter.whileResuming(promotion);
     }
 
     Report report() {

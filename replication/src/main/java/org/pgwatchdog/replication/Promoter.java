@@ -3,6 +3,7 @@ package org.pgwatchdog.replication;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.pgwatchdog.command.scheduling.Scheduler;
@@ -47,6 +48,9 @@ final class Promoter {
     private volatile boolean promoting;
     private volatile long promotingSince = Scheduler.now() - PROMOTION_FORGOTTEN.toNanos();
 
+    /// The number of promotions that fencing is carrying out. The leader repeats its order during a slow one.
+    private final AtomicInteger resumptions = new AtomicInteger();
+
     /// Whether the server was restarted because its `restore_command` hung, and has not streamed since.
     private volatile boolean archiveHangs;
 
@@ -64,6 +68,9 @@ final class Promoter {
         Report report = examination.get();
         if (report.receiver().streams()) {
             archiveHangs = false;
+        }
+        if (resumptions.get() > 0 && !report.is(Report.State.PRIMARY)) {
+            return database.replay().measure(report.with(Report.State.PROMOTING));
         }
         if ((wasPromoting || isPromoting())
                 && (report.is(Report.State.STANDBY)
@@ -93,6 +100,16 @@ final class Promoter {
     /// Whether the server was told to become the primary a short time ago, whatever the result was.
     boolean wasToldRecently() {
         return Polling.since(promotingSince).compareTo(PROMOTION_FORGOTTEN) < 0;
+    }
+
+    /// Gives the reports the state `PROMOTING` while fencing makes this server the primary again.
+    <T> T whileResuming(Supplier<T> promotion) {
+        resumptions.incrementAndGet();
+        try {
+            return promotion.get();
+        } finally {
+            resumptions.decrementAndGet();
+        }
     }
 
     /// The restart has cancelled a promotion, and the next one must not use the archive.

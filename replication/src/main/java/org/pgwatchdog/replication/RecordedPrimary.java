@@ -3,6 +3,7 @@ package org.pgwatchdog.replication;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 import org.pgwatchdog.replication.epoch.FullRecord;
 import org.pgwatchdog.replication.epoch.RecordAuthority;
 import org.pgwatchdog.replication.rules.ClusterRecord;
@@ -130,7 +131,14 @@ record RecordedPrimary(ClusterServers databases, Cluster cluster) implements Rec
 
     @Override
     public boolean mayResume(int backend) {
-        return databases.records().read().permitsResuming(backend);
+        ClusterRecord record = databases.records().read();
+        return record.permitsResuming(backend)
+                && (record.isInUse() || !new UnrecordedFailover(databases).isReplacing(backend));
+    }
+
+    @Override
+    public <T> T whileResuming(int backend, Supplier<T> promotion) {
+        return databases.whileResuming(backend, promotion);
     }
 
     @Override

@@ -484,11 +484,15 @@ public final class LocalFencing
     public void resume(int backend) {
         Fence now = current();
         if (now != null) {
+            Supplier<Optional<String>> promotion =
+                    () -> objectionToResuming(backend).or(() -> now.resumeAsPrimary(backend));
             Task.run(
                     "resume-primary",
                     () -> {
                         Optional<String> failure =
-                                objectionToResuming(backend).or(() -> now.resumeAsPrimary(backend));
+                                authority
+                                        .map(managed -> managed.whileResuming(backend, promotion))
+                                        .orElseGet(promotion);
                         failure.ifPresent(why ->
                                 LOG.error(
                                         "backend {} could not become the primary again: {}",
@@ -504,7 +508,8 @@ public final class LocalFencing
         }
         return authority.map(record -> record.mayResume(backend)).orElse(true)
                 ? Optional.empty()
-                : Optional.of("the cluster record names another primary, or cannot be read");
+                : Optional.of(
+                        "another server is being promoted, or the cluster record names another primary or cannot be read");
     }
 
     /// A server that this node once ended may be an ordinary standby by now. Promoting it would skip the comparison with the others.

@@ -2,6 +2,7 @@ package org.pgwatchdog.simulator.replication;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
@@ -168,6 +169,26 @@ final class ReplicationScenariosTest extends ScenarioFixture {
                     run.pass(2 * FAILOVER);
                 };
         assertThat(playWithoutRecord(Mutant.NONE, planWithoutRecord(2, 1, true), scenario))
+                .isEmpty();
+    }
+
+    @Test
+    void aFailoverPromotesNoServerWhileFencingResumesThePrimary() {
+        Runnable scenario =
+                () -> {
+                    world.databases.forEach(world.faults::powerOff);
+                    a.promotesFrom = world.now() + 50_000;
+                    List.of(b, c).forEach(world.faults::powerOn);
+                    run.pass(2000);
+                    world.faults.powerOn(a);
+                    run.passUntil(a::isPromoting);
+                    run.passUntil(() -> world.cluster.primary() == a.id && a.isPrimary());
+                    assertThat(world.story)
+                            .anyMatch(line -> line.contains("resumes as the primary"))
+                            .anyMatch(line -> line.contains("backend 0 is being promoted"))
+                            .noneMatch(line -> line.contains("Promote["));
+                };
+        assertThat(playWithoutRecord(Mutant.NONE, planWithoutRecord(3, 0, true), scenario))
                 .isEmpty();
     }
 

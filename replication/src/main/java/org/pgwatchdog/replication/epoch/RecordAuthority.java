@@ -2,6 +2,7 @@ package org.pgwatchdog.replication.epoch;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /// Answers the questions of fencing from the cluster record. Each method blocks, with a limit. Thread-safe.
 public interface RecordAuthority {
@@ -19,8 +20,13 @@ public interface RecordAuthority {
     Optional<Decision> decide(boolean elected, List<Integer> running);
 
     /// Whether fencing may make this server the primary again, as a leader without `replication_synchronous` orders.
-    /// Fencing does not know of a later primary that has been restarted as a standby, but the record does.
+    /// Fencing does not know of a later primary that has been restarted as a standby, but the record does. Nor does it know of a
+    /// promotion that a failover has begun.
     boolean mayResume(int backend);
+
+    /// Runs fencing's own promotion of this server, including its call of [#mayResume]. Meanwhile the server reports that it is being
+    /// promoted, so that a failover promotes no other one.
+    <T> T whileResuming(int backend, Supplier<T> promotion);
 
     /// Whether the record shows a successor of this suspended primary. If too few members answer, this node's own copy
     /// decides: no failover is possible then, so the cluster would otherwise stay without a primary. Without a record,
