@@ -69,10 +69,7 @@ final class Promoter {
         if (report.receiver().streams()) {
             archiveHangs = false;
         }
-        if (resumptions.get() > 0 && !report.is(Report.State.PRIMARY)) {
-            return database.replay().measure(report.with(Report.State.PROMOTING));
-        }
-        if ((wasPromoting || isPromoting())
+        if ((wasPromoting || isPromoting() || isResuming())
                 && (report.is(Report.State.STANDBY)
                         || report.is(Report.State.STARTING)
                         || report.is(Report.State.UNKNOWN))) {
@@ -97,6 +94,10 @@ final class Promoter {
         return promoting && wasToldRecently();
     }
 
+    private boolean isResuming() {
+        return resumptions.get() > 0 && wasToldRecently();
+    }
+
     /// Whether the server was told to become the primary a short time ago, whatever the result was.
     boolean wasToldRecently() {
         return Polling.since(promotingSince).compareTo(PROMOTION_FORGOTTEN) < 0;
@@ -104,7 +105,9 @@ final class Promoter {
 
     /// Gives the reports the state `PROMOTING` while fencing makes this server the primary again.
     <T> T whileResuming(Supplier<T> promotion) {
-        resumptions.incrementAndGet();
+        if (resumptions.getAndIncrement() == 0) {
+            promotingSince = Scheduler.now();
+        }
         try {
             return promotion.get();
         } finally {
