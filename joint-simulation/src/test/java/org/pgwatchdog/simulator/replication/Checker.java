@@ -406,7 +406,7 @@ final class Checker {
             if (detached != null && now - detached > LOOK && detached - unwellAt[id] > RETURN) {
                 leftOut.add(id);
             }
-            slots.check(database, inTouch);
+            slots.check(database, inTouch && !database.host.isFrozen());
         }
     }
 

@@ -24,7 +24,7 @@ final class SlotChecker {
         Arrays.fill(repairedAt, -AFTER_REPAIR);
     }
 
-    /// @param inTouch whether the node of this database has a leader
+    /// @param inTouch whether the node of this database is running and has a leader
     void check(SimPostgres database, boolean inTouch) {
         long now = world.now();
         if (isRecovering(database)) {
