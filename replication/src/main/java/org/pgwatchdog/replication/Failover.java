@@ -489,9 +489,9 @@ final class Failover {
     private void catchUp(int backend, int source) {
         Report goal = Objects.requireNonNull(reports.get(source));
         Report before = Objects.requireNonNull(reports.get(backend));
-        FullRecord next = record.beforeCatchUpOf(before);
+        FullRecord next = record.beforeCatchUpOf(before, source);
         if (!next.equals(record) && databases.records().replace(record, next).equals(next)) {
-            use(next, epoch);
+            use(next, epoch.equals(record.epoch()) ? next.epoch() : epoch);
         } else if (!next.equals(record) && !wish.forced()) {
             obstacle = "the cluster record could not be written";
             lookAgain();

@@ -266,6 +266,30 @@ final class JointScenariosTest extends ScenarioFixture {
                 });
     }
 
+    /// Without its daemon, nothing shows that the primary is being promoted again.
+    @Test
+    void aStandbyThatCatchesUpFromAChosenServerCanConfirmItsCommits() {
+        Runnable scenario =
+                () -> {
+                    List.of(b, c).forEach(one -> one.receivesFrom = world.now() + 1000);
+                    a.write(20);
+                    world.databases.forEach(world.faults::powerOff);
+                    a.promotesFrom = world.now() + FAILOVER;
+                    world.databases.forEach(world.faults::powerOn);
+                    run.passUntil(a::isPromoting);
+                    a.host.killDaemon();
+                    run.passUntil(() -> b.streamsFrom(a.id) || c.streamsFrom(a.id));
+                    run.pass(100);
+                    assertThat(world.checker.lastEpoch().awaitsVerificationOf(a.id)).isTrue();
+                    assertThat(world.checker.lastEpoch().provesNoCommitOn(a.id))
+                            .as("SAFETY")
+                            .isFalse();
+                    run.pass(FAILOVER);
+                    a.host.startDaemon();
+                };
+        assertThat(play(Mutant.NONE, 3, scenario)).isEmpty();
+    }
+
     /// The first successor is lost with much WAL, and the second one begins the same timeline ID at the same LSN.
     @Test
     void aTwinOfTheClustersTimelineIsNotPromoted() {

@@ -14,7 +14,7 @@ import org.pgwatchdog.replication.rules.Report;
 /// @param primary the chosen backend; negative if there is none
 /// @param required the WAL that this server and any replacement must have
 /// @param synchronous whether the record relies on its commits waiting for a standby from the start
-/// @param exclusive whether no other server could connect to it without being told to
+/// @param exclusive whether no other server could connect to it by itself, and none has been told to
 /// @param demoted whether all replaced primaries were seen to have lost that role, so that none can commit without a new epoch
 /// @param start its timeline and switch point; [Report#NOWHERE] until they are verified. The LSN is zero if pgwatchdog has not promoted it
 public record Epoch(
@@ -67,6 +67,11 @@ public record Epoch(
     /// This epoch for a promotion that goes ahead although the record could not be written.
     public Epoch unstored() {
         return new Epoch(0, primary, required, synchronous, exclusive, demoted, start);
+    }
+
+    /// This epoch after a server was told to connect to the chosen one.
+    Epoch withStandby() {
+        return new Epoch(number, primary, required, synchronous, false, demoted, start);
     }
 
     /// Whether this backend cannot have acknowledged a commit, because its commits need a standby and none has followed it.

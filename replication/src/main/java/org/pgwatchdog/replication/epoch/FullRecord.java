@@ -139,7 +139,9 @@ public record FullRecord(
 
     /// Returns the version to store before this standby fetches WAL from another standby. It confirms none of that WAL, which must not
     /// keep it from being rewound later. The required position already covers all that it has confirmed.
-    public FullRecord beforeCatchUpOf(Report standby) {
+    ///
+    /// If the source is the chosen server, its promotion may still be under way, and that standby would confirm its first commits.
+    public FullRecord beforeCatchUpOf(Report standby, int source) {
         WalPosition end = WalEnd.of(standby);
         Map<Integer, Long> confirmers = new TreeMap<>(promotions.confirmers());
         if (end.timeline() == epoch().required().timeline()
@@ -152,7 +154,8 @@ public record FullRecord(
                         || base.replaced().contains(standby.backend()))) {
             redirected.add(standby.backend());
         }
-        return next(new Promotions(epoch(), promotions.superseded(), confirmers, redirected));
+        Epoch epoch = epoch().awaitsVerificationOf(source) ? epoch().withStandby() : epoch();
+        return next(new Promotions(epoch, promotions.superseded(), confirmers, redirected));
     }
 
     /// Returns the version that has epochs if all members support them, and none otherwise. They do not begin during a failover.

@@ -238,7 +238,7 @@ final class VerifiedPromotionTest {
         List<Report> reports = List.of(former, silent(1), cutOff(2, 1, 200));
         FullRecord chosen = choose(SUCCESSOR, silent(0), SUCCESSOR, cutOff(2, 1, 200));
         String stored =
-                FullCopy.proposal(new RecordCopy.Ballot(1, 1), chosen.beforeCatchUpOf(SUCCESSOR))
+                FullCopy.proposal(new RecordCopy.Ballot(1, 1), chosen.beforeCatchUpOf(SUCCESSOR, 0))
                         .format();
         FullRecord redirected = FullCopy.parse(stored).orElseThrow().record();
 
@@ -262,9 +262,12 @@ final class VerifiedPromotionTest {
         FullRecord chosen = choose(SUCCESSOR, silent(0), SUCCESSOR, cutOff(2, 1, 150));
         Report further = cutOff(2, 1, 210);
 
-        assertThat(chosen.beforeCatchUpOf(cutOff(2, 1, 150)).promotions().mayHaveConfirmed(further))
+        assertThat(
+                        chosen.beforeCatchUpOf(cutOff(2, 1, 150), 0)
+                                .promotions()
+                                .mayHaveConfirmed(further))
                 .isFalse();
-        assertThat(chosen.beforeCatchUpOf(further).promotions().mayHaveConfirmed(further))
+        assertThat(chosen.beforeCatchUpOf(further, 0).promotions().mayHaveConfirmed(further))
                 .as("it has received WAL since the choice")
                 .isTrue();
     }
