@@ -225,6 +225,7 @@ final class StandbySupervisor implements AutoCloseable {
         Report own = withNodeFlags(database.report());
         databases.reviewPrimary(earlier, own);
         upkeep.compareWith(earlier);
+        upkeep.noteAttachment(Polling.since(started), view, own);
         Reply source = inspectPrimary(view, own);
         upkeep.promotionsAre(databases.records().known().promotions());
         database.replay().catchesUpWith(source.report());

@@ -174,6 +174,13 @@ public final class Upkeep {
         alone = only;
     }
 
+    /// Notes whether the server is attached. Call this before asking the primary, because a late answer would make it seem that this
+    /// host has stood still while the cluster detached the server.
+    public void noteAttachment(Duration time, ClusterView view, Report own) {
+        boolean streams = view.inTouch() && own.streamsFrom(view.primary());
+        attachment.note(time, streams, view.isAttached(backend));
+    }
+
     /// Whether [#next] needs the primary's report. The report is needed once for each new primary. After that it is not
     /// needed while the standby is healthy, so that a healthy standby causes no queries on the primary.
     public boolean needsPrimary(ClusterView view, Report own) {
@@ -267,7 +274,7 @@ public final class Upkeep {
         }
         acted = false;
         standby.note(now, own, primary, source);
-        attachment.note(now, view.inTouch() && own.streamsFrom(primary), view.isAttached(backend));
+        noteAttachment(now, view, own);
         conflict.note(own, source, primary, standby.streams(), bindingRecord());
         progress.note(now, own);
         replay.note(now, own, bindingRecord());

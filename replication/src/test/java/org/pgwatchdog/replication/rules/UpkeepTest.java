@@ -273,6 +273,16 @@ final class UpkeepTest {
     }
 
     @Test
+    void aLateAnswerOfThePrimaryDoesNotUndoAnOperatorsDetachment() {
+        view = view(0, 0, 1);
+        assertThat(during(100, WELL)).isEmpty();
+        view = view(0, 0);
+        upkeep.noteAttachment(now, view, WELL);
+        now = now.plusSeconds(20);
+        assertThat(during(5, WELL)).isEmpty();
+    }
+
+    @Test
     void whatWasDetachedWhileItsHostStoodStillIsAttached() {
         view = view(0, 0, 1);
         assertThat(during(100, WELL)).isEmpty();
