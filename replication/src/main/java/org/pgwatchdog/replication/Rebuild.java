@@ -70,7 +70,7 @@ final class Rebuild {
         Upstream upstream = actions.admitted(basis);
         boolean restores = request.method().usesCommand();
         if (!restores) {
-            Reply _ = databases.send(Order.checkpoint(primary)).orThrow();
+            actions.awaitCheckpoint(basis);
         }
         var source = new ServerRebuild.Source(upstream, basis.primary().server().version(), 0);
         var supervision = new Supervision(server, Optional.of(precautions), PRIMARY_WAIT);

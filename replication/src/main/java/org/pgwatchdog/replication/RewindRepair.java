@@ -15,16 +15,14 @@ import org.pgwatchdog.replication.step.StepFailure;
 final class RewindRepair {
     private final StandbyActions actions;
     private final ManagedServer database;
-    private final ClusterServers databases;
     private final int backend;
 
     /// The primary's timeline if the last attempt found nothing to rewind, otherwise zero.
     private long foundNothingOn;
 
-    RewindRepair(StandbyActions actions, ManagedServer database, ClusterServers databases) {
+    RewindRepair(StandbyActions actions, ManagedServer database) {
         this.actions = actions;
         this.database = database;
-        this.databases = databases;
         this.backend = database.member().backend();
     }
 
@@ -39,7 +37,7 @@ final class RewindRepair {
                                 + " target_session_attrs=read-write",
                         "",
                         upstream.password());
-        Reply _ = databases.send(Order.checkpoint(primary)).orThrow();
+        actions.awaitCheckpoint(basis);
         actions.unlessOutdated(
                 basis,
                 () -> {

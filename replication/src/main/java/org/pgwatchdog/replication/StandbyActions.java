@@ -1,8 +1,11 @@
 package org.pgwatchdog.replication;
 
 import java.io.IOException;
+import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import org.pgwatchdog.command.time.Task;
+import org.pgwatchdog.command.time.Waits;
 import org.pgwatchdog.database.Upstream;
 import org.pgwatchdog.replication.report.WalEnd;
 import org.pgwatchdog.replication.rules.ClusterView;
@@ -22,6 +25,11 @@ import org.slf4j.LoggerFactory;
 /// Takes the steps that [Upkeep] names for one database, and says in the events what it does. One thread.
 final class StandbyActions {
     private static final Logger LOG = LoggerFactory.getLogger(StandbyActions.class);
+
+    private static final Duration CHECKPOINT_POLL = Duration.ofSeconds(2);
+
+    /// A primary that writes a checkpoint can be too busy to answer this many requests in a row.
+    private static final int MISSED_REPORTS_MAX = 1;
 
     private static final String DETACHED = "is detached until it follows the primary";
 
@@ -52,7 +60,7 @@ final class StandbyActions {
         this.cluster = cluster;
         this.backend = database.member().backend();
         this.rebuild = new Rebuild(this, database, databases, cluster);
-        this.rewindRepair = new RewindRepair(this, database, databases);
+        this.rewindRepair = new RewindRepair(this, database);
         this.timelineSwitch = new TimelineSwitch(database);
         this.checkpoint = new BackgroundCheckpoint(database.session());
     }
@@ -278,6 +286,28 @@ final class StandbyActions {
         return now.is(Report.State.PRIMARY)
                 && now.timeline() == basis.primary().timeline()
                 && cluster.view().primary() == now.backend();
+    }
+
+    /// Has the primary write the checkpoint that a repair needs. The wait ends early if that server is replaced. It also ends if that
+    /// server stops responding while this one is down, because a failover may need this server, and no other thread starts it.
+    void awaitCheckpoint(Basis basis) throws StepFailure {
+        int primary = basis.primary().backend();
+        boolean hasCrashed =
+                basis.own().is(Report.State.CRASHED_PRIMARY)
+                        || basis.own().is(Report.State.CRASHED_STANDBY);
+        CompletableFuture<Reply> reply = databases.post(Order.checkpoint(primary));
+        int misses = 0;
+        while (!Waits.completes(reply, CHECKPOINT_POLL)) {
+            misses = hasCrashed && !isStillPrimary(basis) ? misses + 1 : 0;
+            ClusterView view = cluster.view();
+            if (misses > MISSED_REPORTS_MAX
+                    || (view.inTouch() && view.primary() != primary)
+                    || Thread.currentThread().isInterrupted()) {
+                throw StepFailure.of(
+                        "the repair has not begun, because the primary no longer answers");
+            }
+        }
+        Reply _ = reply.join().orThrow();
     }
 
     private void follow(Basis basis) throws StepFailure {

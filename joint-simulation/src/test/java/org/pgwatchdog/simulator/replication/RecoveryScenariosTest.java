@@ -55,6 +55,39 @@ final class RecoveryScenariosTest extends ScenarioFixture {
         assertThat(play(Mutant.NONE, 3, scenario)).isEmpty();
     }
 
+    /// A failover may need that server's WAL, and only the thread that waits can start it.
+    @Test
+    void aServerThatAwaitsACheckpointForItsRewindIsStartedIfThePrimaryIsLost() {
+        Runnable scenario =
+                () -> {
+                    a.write(5);
+                    world.faults.powerOff(a);
+                    run.awaitService(Checker.NOT_WELL, FAILOVER);
+                    SimPostgres successor = world.databases.get(record().primary());
+                    // The loss of the leader would end all requests to it.
+                    if (leader().equals(successor.host)) {
+                        world.cluster.loseLeader();
+                    }
+                    run.pass(15_000);
+                    a.holdBack();
+                    a.host.powered = true;
+                    a.host.startDaemon();
+                    world.cluster.pools.get(a.id).start();
+                    successor.checkpointsFrom = world.now() + 10 * FAILOVER;
+                    run.passUntil(() ->
+                            world.story.stream()
+                                    .anyMatch(line -> line.contains("REWIND as CRASHED")));
+                    run.pass(500);
+                    assertThat(a.runs()).isFalse();
+                    successor.host.isolatedUntil = Long.MAX_VALUE;
+                    run.pass(15_000);
+                    assertThat(a.runs()).isTrue();
+                    successor.checkpointsFrom = 0;
+                    successor.host.isolatedUntil = 0;
+                };
+        assertThat(play(Mutant.NONE, 3, scenario)).isEmpty();
+    }
+
     /// Pgpool-II has all backends, and does not answer while it searches for a primary.
     @Test
     void theFirstLeaderAfterAPowerFailureDoesNotWaitForPgpool() {

@@ -137,6 +137,9 @@ final class SimPostgres {
     /// Until then a promotion does not finish.
     long promotesFrom;
 
+    /// Until then a requested checkpoint does not finish.
+    long checkpointsFrom;
+
     /// What `pg_last_wal_receive_lsn()` returns; zero if no WAL receiver has run since the start.
     private long received;
 

@@ -11,6 +11,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.pgwatchdog.database.Upstream;
+import org.pgwatchdog.replication.Order;
 import org.pgwatchdog.replication.rules.Confirmations;
 import org.pgwatchdog.replication.rules.Report;
 import org.pgwatchdog.replication.rules.WalHistory;
@@ -151,6 +152,10 @@ record SimSession(SimDaemon daemon, SimPostgres server) implements ServerSession
     @Override
     public void checkpoint() throws SessionException {
         daemon.spend(10, 300);
+        boolean _ =
+                daemon.blockUntil(
+                        Order.Kind.CHECKPOINT.totalLimit().toMillis(),
+                        () -> daemon.world.now() >= server.checkpointsFrom);
         execute(server::writeCheckpoint);
     }
 
