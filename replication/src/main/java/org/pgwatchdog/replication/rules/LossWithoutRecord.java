@@ -50,6 +50,17 @@ record LossWithoutRecord(DataLoss loss) {
             // The old primary has everything that it acknowledged.
             return Optional.empty();
         }
+        // The settings only show who has confirmed the commits of the lost primary's own history.
+        Report last = loss.wish().lastPrimary();
+        if (loss.isLost(last)
+                && last.timeline() > 0
+                && DataLoss.requiresStandbys(last)
+                && Timelines.relation(last, loss.furthest()) == Relation.UNRELATED) {
+            return Optional.of(
+                    "the timeline of backend "
+                            + loss.furthest().backend()
+                            + " has diverged from that of the last primary, so it may lack committed transactions");
+        }
         List<Integer> missing =
                 loss.unknown().stream()
                         .map(Report::backend)
@@ -62,7 +73,7 @@ record LossWithoutRecord(DataLoss loss) {
                 hasReachedLostPrimary()
                         ? List.of(loss.wish().lost())
                         : Stream.concat(Stream.of(loss.wish().lost()), missing.stream()).toList();
-        return Stream.concat(Stream.of(loss.wish().lastPrimary()), loss.standbys().stream())
+        return Stream.concat(Stream.of(last), loss.standbys().stream())
                 .map(one -> one.server().synchronousNames())
                 .filter(setting ->
                         writers.stream().anyMatch(writer -> mayBeLost(setting, writer, missing)))

@@ -111,6 +111,21 @@ final class SuccessionTest {
                 "only on backend 0");
     }
 
+    /// Backend 1 was promoted by mistake, and is a standby again. Backend 2 has later commits of timeline 1.
+    @Test
+    void aStandbyThatHasDivergedFromASynchronousPrimaryDoesNotReplaceIt() {
+        view = view(-1, 1);
+        Report last = Reports.after(1, 190, synchronous("ANY 1 (s1, s2)", primary(0, 3, 200)));
+        succession = wish(0, -1, false, last);
+        elapsed = Succession.PATIENCE;
+        assertWaits(
+                next(
+                        silent(0),
+                        Reports.after(1, 150, cutOff(1, 2, 160)),
+                        down(2, State.CRASHED_STANDBY, 1, 190)),
+                "has diverged from that of the last primary");
+    }
+
     @Test
     void aSuccessorThatFallsSilentHasNoRivalUntilItIsGivenUp() {
         assertThat(next(silent(0), waiting(1, 1, 95, 0), waiting(2, 1, 90, 0)))
