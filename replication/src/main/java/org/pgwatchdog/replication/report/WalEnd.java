@@ -2,6 +2,7 @@ package org.pgwatchdog.replication.report;
 
 import java.util.List;
 import org.pgwatchdog.database.WalPosition;
+import org.pgwatchdog.replication.rules.Details;
 import org.pgwatchdog.replication.rules.Report;
 
 /// The end of a server's WAL, as its node has read it from the disk. The names of the components are sent to other nodes, and must
@@ -24,11 +25,14 @@ public record WalEnd(long lsn, boolean damaged) {
     }
 
     /// Whether a server may have more WAL than its report shows. After a restart, SQL shows only what has been replayed. Nodes of
-    /// earlier releases do not distinguish this state from a WAL receiver that is connecting.
+    /// earlier releases do not distinguish this state from a WAL receiver that is connecting. Only the server's own node can tell
+    /// whether replay has ended at the end of the WAL or at a damaged record.
     public static boolean isUnknown(Report server) {
+        Report.Receiver receiver = server.receiver();
         return server.is(Report.State.STANDBY)
-                && server.receiver().activity() == Report.Activity.BUSY
-                && !isVerified(server);
+                && !isVerified(server)
+                && (receiver.activity() == Report.Activity.BUSY
+                        || (server.has(Details.Flag.NODE_UNREACHABLE) && !receiver.streams()));
     }
 
     /// Returns the end of the last record that a server is known to have.

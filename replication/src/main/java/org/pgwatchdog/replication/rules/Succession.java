@@ -83,6 +83,8 @@ public final class Succession {
     /// The backend that this failover last chose for promotion; negative if none.
     private int promoted = -1;
 
+    private Duration promotedAt = Duration.ZERO;
+
     private long lossBytes;
     private boolean keepsAllCommits;
     private ClusterRecord record = ClusterRecord.NONE;
@@ -235,6 +237,7 @@ public final class Succession {
     public Step next(Duration elapsed, ClusterView view, Collection<Report> reports) {
         Step step = plan(elapsed, view, reports);
         obstacle = step instanceof Step.Wait ? obstacle : Obstacle.NONE;
+        promotedAt = step instanceof Step.Promote ? elapsed : promotedAt;
         return step;
     }
 
@@ -440,7 +443,7 @@ public final class Succession {
         asked.clear();
         List<Report> settled =
                 standbys.stream()
-                        .filter(one -> hasFinalPosition(one, all))
+                        .filter(one -> !WalEnd.isUnknown(one) && hasFinalPosition(one, all))
                         .map(WalEnd::replayable)
                         .toList();
         return Rollback.obstacle(record)
@@ -823,6 +826,13 @@ public final class Succession {
             return new LossWithoutRecord(loss).unknownPrimaryAmong(unknown, limits);
         }
         for (Report one : unknown) {
+            // A promotion continues without the server's node, and SQL does not show it.
+            if (one.backend() == promoted
+                    && one.has(Flag.NODE_UNREACHABLE)
+                    && elapsed.minus(promotedAt).compareTo(PATIENCE) < 0) {
+                return Optional.of(
+                        Obstacle.of("the promotion of backend " + promoted + " may still finish"));
+            }
             if (isWorthWaitingFor(one, loss) && elapsed.compareTo(PATIENCE) < 0) {
                 return Optional.of(
                         Obstacle.of(

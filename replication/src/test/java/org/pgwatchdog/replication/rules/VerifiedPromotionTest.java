@@ -128,6 +128,20 @@ final class VerifiedPromotionTest {
         assertThat(record.promoting(SUCCESSOR, NAMES).detached()).containsExactly(2);
     }
 
+    /// An earlier attempt has disconnected backend 1. After a restart, SQL would show its WAL only up to a damaged record.
+    @Test
+    void aStandbyWithoutItsNodeIsNotComparedThroughSql() {
+        Report read = cutOff(1, 1, 150);
+        Report unread = read.with(read.details().with(Details.Flag.NODE_UNREACHABLE));
+
+        assertThat(next(RECORD, silent(0), read, cutOff(2, 1, 160))).isEqualTo(new Step.Promote(2));
+        assertThat(next(RECORD, silent(0), unread, cutOff(2, 1, 160)))
+                .as("SAFETY")
+                .isInstanceOfSatisfying(
+                        Step.Wait.class,
+                        wait -> assertThat(wait.reason()).contains("pgwatchdog does not answer"));
+    }
+
     @Test
     void aStandbyWhoseWalWasNotReadIsNotDismissedForItsTimeline() {
         FullRecord record = FullRecord.of(ClusterRecord.NONE.writtenBy(0, 2, Set.of(1, 2)));
