@@ -320,7 +320,7 @@ final class Failover {
         long highest =
                 Math.max(
                                 databases.highestTimelineBesides(backend),
-                                record.base().highestTimelineBesides(backend))
+                                record.highestTimelineBesides(backend))
                         + (databases.isRemote(record.base().primary())
                                 ? TIMELINES_OF_LOST_SITE
                                 : 0);

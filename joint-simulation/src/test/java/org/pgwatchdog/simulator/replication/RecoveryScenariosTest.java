@@ -154,8 +154,10 @@ final class RecoveryScenariosTest extends ScenarioFixture {
                 .findFirst();
     }
 
-    private static final Plan STRICT_PAIR =
-            new Plan(2, 1, true, List.of(0, 1), true, true, false, 3, SynchronousMode.STRICT, true);
+    private static Plan strictPair(boolean archive) {
+        return new Plan(
+                2, 1, true, List.of(0, 1), true, true, archive, 3, SynchronousMode.STRICT, true);
+    }
 
     /// The successor's daemon ends during the promotion, so only the leader can record the timeline that the survivor follows.
     @Test
@@ -170,15 +172,16 @@ final class RecoveryScenariosTest extends ScenarioFixture {
                     assertThat(a.isPrimary()).isTrue();
                     world.faults.powerOn(b);
                 };
-        assertThat(play(Mutant.NONE, STRICT_PAIR, scenario)).isEmpty();
+        assertThat(play(Mutant.NONE, strictPair(false), scenario)).isEmpty();
     }
 
-    /// Both servers are promoted from the same position to the same timeline ID, and the second one is lost. No commit could complete
-    /// without it. If the operator continues from the first one, `pg_rewind` would take the other's WAL for common history.
+    /// While archiving fails, both servers are promoted from the same position to the same timeline ID, and the second one is lost. No commit
+    /// could complete without it. If the operator continues from the first one, `pg_rewind` would take the other's WAL for common history.
     @Test
     void anOperatorCanReturnToAnAbandonedTimeline() {
         Runnable scenario =
                 () -> {
+                    world.archiveFailsUntil = Long.MAX_VALUE;
                     run.passUntil(() -> a.end == b.end);
                     world.faults.powerOff(a);
                     world.faults.powerOff(b);
@@ -202,7 +205,7 @@ final class RecoveryScenariosTest extends ScenarioFixture {
                     assertThat(b.host.daemon.orElseThrow().trouble.code())
                             .isEqualTo(Trouble.Code.SECOND_PRIMARY);
                 };
-        assertThat(play(Mutant.NONE, STRICT_PAIR, scenario)).isEmpty();
+        assertThat(play(Mutant.NONE, strictPair(true), scenario)).isEmpty();
     }
 
     /// The survivor has missed the failover, so its backend status still names its own server as the primary.

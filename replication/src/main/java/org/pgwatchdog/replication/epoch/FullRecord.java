@@ -125,6 +125,19 @@ public record FullRecord(
                 && Rollback.mayBeLaterPrimary(base, server, names);
     }
 
+    /// The highest timeline that a server other than this one may have used. The recorded primary may have begun one more if it was
+    /// promoted again, as after a power failure. Without epochs, only the bound rules that out, because a promotion resets its common LSN.
+    public long highestTimelineBesides(int backend) {
+        boolean unverified =
+                epoch().isStored()
+                        ? epoch().awaitsVerificationOf(base.primary())
+                        : base.isInUse() && base.bound().common() == 0;
+        long highest = base.highestTimelineBesides(backend);
+        return unverified && backend != base.primary()
+                ? Math.max(highest, base.timeline() + 1)
+                : highest;
+    }
+
     /// Returns the version that names this primary. The bound remains, so that no server loses commits that it lacks.
     public FullRecord adopting(Report server) {
         return followedBy(base.writtenBy(server.backend(), server.timeline(), Set.of()));

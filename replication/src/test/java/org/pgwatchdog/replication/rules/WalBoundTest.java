@@ -15,6 +15,8 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.pgwatchdog.database.WalPosition;
+import org.pgwatchdog.replication.epoch.Choice;
+import org.pgwatchdog.replication.epoch.FullRecord;
 import org.pgwatchdog.replication.rules.Succession.Step;
 
 /// The rules that depend on format 2 of the cluster record.
@@ -171,6 +173,21 @@ final class WalBoundTest {
 
         assertThat(promoting.highestTimelineBesides(1)).isEqualTo(1);
         assertThat(promoting.highestTimelineBesides(2)).isEqualTo(2);
+    }
+
+    /// After a power failure, backend 0 is promoted again, so the record lists no replaced server.
+    @Test
+    void timelineOfAPrimaryThatWasPromotedAgainIsNotUsedAgain() {
+        Report successor = cutOff(0, 1, 500);
+        for (boolean epochs : List.of(false, true)) {
+            FullRecord before = FullRecord.of(record(1, 1, 2)).withEpochs(epochs);
+            FullRecord chosen =
+                    new Choice(before, successor, List.of(successor), false, 0).record(NAMES);
+
+            assertThat(before.highestTimelineBesides(1)).isEqualTo(1);
+            assertThat(chosen.highestTimelineBesides(0)).isEqualTo(1);
+            assertThat(chosen.highestTimelineBesides(1)).as("SAFETY").isEqualTo(2);
+        }
     }
 
     /// Backend 1 was lost after its promotion to timeline 2. Backend 2 has confirmed commits of backend 0 on timeline 3.
