@@ -105,21 +105,29 @@ record RecordedPrimary(ClusterServers databases, Cluster cluster) implements Rec
         return contradicts(databases.records().known().base(), view);
     }
 
-    /// A failover waits until a lost primary is detached. If the backend status takes that server for a standby, no node votes on it soon.
+    /// A failover waits until each lost server that the record names as the primary or as a former one is detached. If the backend
+    /// status takes such a server for a standby, no node votes on it soon.
     void detachIfLost(ClusterView view) {
-        int primary = databases.records().known().base().primary();
-        if (contradicts(view)
-                && !view.paused()
-                && view.isAttached(primary)
-                && !cluster.isHostAlive(primary)
-                && databases
-                        .recent(primary, RECORD_MAX)
-                        .filter(one -> one.is(Report.State.UNKNOWN))
-                        .isPresent()) {
-            cluster.setAttached(primary, false)
-                    .ifPresent(why ->
-                            cluster.tell(true, "could not detach backend " + primary + ": " + why));
+        ClusterRecord record = databases.records().known().base();
+        if (!record.isInUse() || view.primary() < 0 || view.paused() || cluster.isInMaintenance()) {
+            return;
         }
+        for (int id : view.attached()) {
+            boolean named = id == record.primary() || record.replaced().contains(id);
+            if (named && id != view.primary() && isLost(id)) {
+                cluster.setAttached(id, false)
+                        .ifPresent(why ->
+                                cluster.tell(true, "could not detach backend " + id + ": " + why));
+            }
+        }
+    }
+
+    private boolean isLost(int backend) {
+        return !cluster.isHostAlive(backend)
+                && databases
+                        .recent(backend, RECORD_MAX)
+                        .filter(one -> one.is(Report.State.UNKNOWN))
+                        .isPresent();
     }
 
     boolean contradicts(ClusterRecord record, ClusterView view) {

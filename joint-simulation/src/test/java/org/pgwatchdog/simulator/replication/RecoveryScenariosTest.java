@@ -224,6 +224,28 @@ final class RecoveryScenariosTest extends ScenarioFixture {
         assertThat(play(Mutant.NONE, 2, scenario)).isEmpty();
     }
 
+    /// The successor's daemon has not removed the former primary from the record, and only a failover waits for that server.
+    @Test
+    void aLostFormerPrimaryThatTheStatusTakesForAStandbyDelaysNoPromotion() {
+        Runnable scenario =
+                () -> {
+                    world.cluster.detach(a.id);
+                    SimPostgres successor = awaitPromotion();
+                    successor.host.killDaemon();
+                    run.passUntil(() -> world.cluster.primary() == successor.id);
+                    run.passUntil(() -> world.cluster.isAttached(a.id));
+                    assertThat(record().replaced()).contains(a.id);
+                    world.faults.powerOff(successor);
+                    world.faults.powerOn(successor);
+                    run.pass(1000);
+                    world.faults.powerOff(a);
+                    run.pass(2500);
+                    run.awaitService(Availability.NEEDLESS_WAIT, 20_000);
+                    world.faults.powerOn(a);
+                };
+        assertThat(play(Mutant.NONE, 3, scenario)).isEmpty();
+    }
+
     private void loseAllButA() {
         world.faults.powerOff(a);
         world.faults.powerOff(b);
