@@ -120,6 +120,11 @@ public interface Cluster {
         return false;
     }
 
+    /// Whether this leader is finishing a failover that an earlier leader has begun. Returns at once.
+    default boolean isResumingFailover() {
+        return false;
+    }
+
     /// Whether the local Pgpool-II is still being changed to use the cluster's primary. Returns at once.
     default boolean isPoolBehind() {
         return false;

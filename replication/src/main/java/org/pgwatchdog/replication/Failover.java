@@ -109,6 +109,12 @@ final class Failover {
         return this;
     }
 
+    /// Makes this the continuation of an earlier leader's failover.
+    Failover resumed() {
+        succession.resumed();
+        return this;
+    }
+
     /// Makes this a switchover that an operator has requested, which must not lose any WAL.
     Failover planned() {
         planned = true;

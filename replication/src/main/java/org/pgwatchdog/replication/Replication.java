@@ -93,6 +93,9 @@ public final class Replication implements AutoCloseable {
     /// The primary for which this leader has found no successor yet; negative if there is none.
     private volatile int lost = -1;
 
+    /// Whether an earlier leader had begun the failover of that primary.
+    private volatile boolean resumed;
+
     private volatile Duration crashRecoveryTimeout = CrashFailover.LOSSLESS_PERIOD;
     private volatile String vacancy = "";
     private volatile List<Report.State> states = List.of();
@@ -246,7 +249,8 @@ public final class Replication implements AutoCloseable {
     /// @param old the primary that the cluster gives up
     /// @param successor the standby that an operator has chosen; negative if the best one is to be promoted
     public Reply failOver(int old, int successor) {
-
+        // A cluster record names each successor before its promotion.
+        resumed = cluster.isResumingFailover() && !promotesByRecord();
         Failover failover = failover(old, successor, false, false);
         boolean planned = switching.get() && old != switchedTo;
         Reply reply = run(planned ? failover.planned() : failover.inAHurry(), old, FAILOVER);
@@ -281,7 +285,8 @@ public final class Replication implements AutoCloseable {
 
     private Failover failover(int old, int successor, boolean forced, boolean mayAttach) {
         Succession.Wish wish = new Succession.Wish(old, successor, forced, databases.lastPrimary());
-        return new Failover(databases, cluster, turns, wish, mayAttach);
+        var failover = new Failover(databases, cluster, turns, wish, mayAttach);
+        return resumed ? failover.resumed() : failover;
     }
 
     /// Another request can take its turn between two attempts.
@@ -304,6 +309,7 @@ public final class Replication implements AutoCloseable {
             return reply;
         }
         lost = reply.succeeded() ? -1 : old;
+        resumed &= !reply.succeeded();
         vacancy = reply.failure().toString();
         if (reply.succeeded()) {
             cluster.promoted(reply.report().backend());

@@ -431,6 +431,11 @@ final class NodeCluster implements Cluster, Nodes {
     }
 
     @Override
+    public boolean isResumingFailover() {
+        return bridge.isResumingFailover();
+    }
+
+    @Override
     public boolean isPoolBehind() {
         return bridge.isPoolBehind();
     }

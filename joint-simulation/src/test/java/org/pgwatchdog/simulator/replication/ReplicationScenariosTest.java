@@ -172,6 +172,30 @@ final class ReplicationScenariosTest extends ScenarioFixture {
                 .isEmpty();
     }
 
+    /// The first leader promotes its own server while C is down, so C shows no sign of that failover.
+    @Test
+    void theNextLeaderWaitsUntilAFrozenSuccessorIsDetached() {
+        Runnable scenario =
+                () -> {
+                    world.cluster.loseLeader();
+                    run.pass(10_000);
+                    assertThat(leader()).isEqualTo(b.host);
+                    b.promotesFrom = world.now() + 15_000;
+                    c.host.killDaemon();
+                    c.stop();
+                    world.cluster.detach(a.id);
+                    run.passUntil(b::isPromoting);
+                    b.host.frozenUntil = world.now() + 2 * FAILOVER;
+                    c.start(true);
+                    c.host.startDaemon();
+                    run.passUntil(() -> a.isPromoting() || c.isPromoting());
+                    assertThat(world.cluster.isAttached(b.id)).as("SAFETY").isFalse();
+                    run.pass(2 * FAILOVER);
+                };
+        assertThat(playWithoutRecord(Mutant.NONE, planWithoutRecord(3, 0, true), scenario))
+                .isEmpty();
+    }
+
     @Test
     void aFailoverPromotesNoServerWhileFencingResumesThePrimary() {
         Runnable scenario =

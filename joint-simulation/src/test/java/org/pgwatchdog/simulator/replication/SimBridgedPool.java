@@ -97,6 +97,10 @@ final class SimBridgedPool {
         return engine.isReplacingPrimary();
     }
 
+    boolean isResumingFailover() {
+        return engine.isResumingFailover();
+    }
+
     boolean isWatched(int backend) {
         return quarantined.contains(backend)
                 || statuses.filter(known -> known.states().get(backend) == BackendState.DOWN)

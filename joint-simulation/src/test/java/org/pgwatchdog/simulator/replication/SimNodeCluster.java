@@ -295,6 +295,11 @@ record SimNodeCluster(SimDaemon daemon) implements Cluster, EvidenceSource {
     }
 
     @Override
+    public boolean isResumingFailover() {
+        return node().bridge.isResumingFailover();
+    }
+
+    @Override
     public boolean leaderFollowsPrimary() {
         return world().followsPrimary;
     }

@@ -105,6 +105,11 @@ public final class BridgeEngine {
         return execution.isReplacingPrimary();
     }
 
+    /// Whether this leader is finishing a failover that an earlier leader has begun.
+    public boolean isResumingFailover() {
+        return execution.isResuming();
+    }
+
     private boolean failsOver() {
         return !execution.isIdle();
     }

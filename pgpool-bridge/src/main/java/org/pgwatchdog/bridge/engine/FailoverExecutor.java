@@ -56,6 +56,10 @@ final class FailoverExecutor {
         return isDetaching(state.backends().primary());
     }
 
+    boolean isResuming() {
+        return task != null && task.resumed;
+    }
+
     void run(BridgeEvent.RunFailover order) {
         queue.add(new Order(order.operation(), order.resume(), false));
         next();
@@ -132,6 +136,7 @@ final class FailoverExecutor {
 
     private void degenerate(FailoverTask fresh, Optional<Duration> resume) {
         boolean switchover = fresh.request().has(FailoverRequest.PROMOTE);
+        fresh.resumed = resume.isPresent();
         if (switchover) {
             fresh.down.add(fresh.oldPrimary);
         } else {

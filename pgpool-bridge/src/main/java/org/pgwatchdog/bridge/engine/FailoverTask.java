@@ -54,6 +54,9 @@ final class FailoverTask {
     /// Another node runs the commands.
     boolean quiet;
 
+    /// An earlier leader has begun this failover.
+    boolean resumed;
+
     @Nullable BackendStatuses result;
     long token;
     Step step = Step.LOOKING_BACK;

@@ -54,6 +54,7 @@ public final class PoolBridge implements AutoCloseable {
     private volatile boolean closed;
     private volatile boolean poolBehind;
     private volatile boolean replacingPrimary;
+    private volatile boolean resumingFailover;
     private volatile Consumer<PoolChange> beforeChange = _ -> {};
 
     /// Writes pgpool's status file, whose disk may hang. Only the latest status waits for its turn.
@@ -187,6 +188,11 @@ public final class PoolBridge implements AutoCloseable {
         return replacingPrimary;
     }
 
+    /// The result of [BridgeEngine#isResumingFailover] after the last step.
+    public boolean isResumingFailover() {
+        return resumingFailover;
+    }
+
     private CompletionStage<Answer> enqueue(java.util.function.LongFunction<BridgeEvent> event) {
         long caller = lastCaller.incrementAndGet();
         CompletableFuture<Answer> answer = new CompletableFuture<>();
@@ -211,6 +217,7 @@ public final class PoolBridge implements AutoCloseable {
                 List<BridgeAction> actions = engine.step(clock.get(), next);
                 poolBehind = engine.isPoolBehind();
                 replacingPrimary = engine.isReplacingPrimary();
+                resumingFailover = engine.isResumingFailover();
                 actions.forEach(this::carryOut);
             } catch (InterruptedException _) {
                 return;

@@ -158,6 +158,11 @@ public final class Succession {
         unfenced = wish.lost() >= 0;
     }
 
+    /// Records that an earlier leader has begun this failover, and may have chosen a successor without reaching the other standbys.
+    public void resumed() {
+        mayHavePromoted = true;
+    }
+
     /// Prefers the backends on the leader's host to standbys that are equal in all other respects, including the LSN.
     public void preferBesideLeader(IntPredicate backends) {
         besideLeader = backends;
