@@ -64,20 +64,21 @@ final class Timelines {
                 return true;
             }
         }
-        return wasPromotedBesideItsPrimary(one, all, view, last);
+        return wasPromotedBesideItsPrimary(one, all, view, last, epoch);
     }
 
     /// Whether this server was promoted outside a failover while its primary continued to write.
     ///
     /// A failover clears `primary_conninfo` before it promotes a standby. Suppose that B still names A as its upstream,
     /// although the timeline of B branched off while A continued to write. Then no failover promoted B, and choosing B
-    /// would lose the later commits of A.
+    /// would lose the later commits of A. The later WAL of A is found on A, on its other attached standbys, and on any server on the
+    /// timeline that the record has verified for A.
     ///
     /// The exception is a standby that missed a failover and reached the new timeline through the WAL archive. For
     /// example, a failover promoted C, and B restored the timeline of C from the archive while it still named A. This
     /// case is recognized because another server on that timeline, here C, has a different upstream.
     private boolean wasPromotedBesideItsPrimary(
-            Report one, Collection<Report> all, ClusterView view, Report last) {
+            Report one, Collection<Report> all, ClusterView view, Report last, Epoch epoch) {
         int upstream = upstreamOf(one);
         if (upstream < 0) {
             return false;
@@ -91,10 +92,12 @@ final class Timelines {
                         .filter(other -> other.answers() && upstreamOf(other) != upstream)
                         .map(other -> relation(other, one))
                         .anyMatch(it -> it == Relation.SAME_TIMELINE || it == Relation.DESCENDANT);
+        long verified = epoch.primary() == upstream ? epoch.start().timeline() : 0;
         return !vouchedFor
                 && known.stream()
                         .filter(other ->
                                 other.backend() == upstream
+                                        || other.timeline() == verified
                                         || (upstreamOf(other) == upstream
                                                 && view.isAttached(other.backend())))
                         .anyMatch(other ->

@@ -17,6 +17,7 @@ import org.pgwatchdog.database.WalPosition;
 import org.pgwatchdog.replication.epoch.Choice;
 import org.pgwatchdog.replication.epoch.FullCopy;
 import org.pgwatchdog.replication.epoch.FullRecord;
+import org.pgwatchdog.replication.rules.Report.State;
 import org.pgwatchdog.replication.rules.Succession.Step;
 
 /// The rules for positions and epochs, in situations that are hard to arrange with real servers.
@@ -126,6 +127,24 @@ final class VerifiedPromotionTest {
         ClusterRecord record = RECORD.base().withDetached(1, true).withDetached(2, true);
 
         assertThat(record.promoting(SUCCESSOR, NAMES).detached()).containsExactly(2);
+    }
+
+    /// After a power failure, no node remembers the primary. Backend 1 has its later commits, but is detached or still starting.
+    @Test
+    void theVerifiedTimelineShowsThatAStandbyWasPromotedByMistake() {
+        var wish = new Succession.Wish(-1, -1, false, Reports.NO_REPORT);
+        Report stray = after(1, 100, Reports.waiting(2, 2, 110, 0));
+        for (Report other : List.of(cutOff(1, 1, 200), cutOff(1, 1, 200).with(State.STARTING))) {
+            var succession = new Succession(NAMES, wish);
+            succession.recordIs(RECORD.base());
+            succession.promotionsAre(RECORD.promotions());
+            Step _ = succession.next(Duration.ZERO, view(-1, 2), List.of(silent(0), other, stray));
+            List<Report> reports = List.of(silent(0), other, after(1, 100, cutOff(2, 2, 110)));
+
+            assertThat(succession.next(Succession.PATIENCE, view(-1, 2), reports))
+                    .as("SAFETY")
+                    .isInstanceOf(other.is(State.STANDBY) ? Step.Attach.class : Step.Wait.class);
+        }
     }
 
     /// An earlier attempt has disconnected backend 1. After a restart, SQL would show its WAL only up to a damaged record.
