@@ -598,6 +598,16 @@ final class ClusterServers implements AutoCloseable {
         return records.local().isInUse() && !cluster.isHostAlive(backend);
     }
 
+    /// Does not wait again for a server on a lost host.
+    Report lookUnlessSilent(int backend) {
+        return isSilent(backend) ? lookLater(backend) : look(backend);
+    }
+
+    private Report lookLater(int backend) {
+        CompletableFuture<Reply> _ = lookOnce(backend);
+        return Report.unknown(backend);
+    }
+
     /// Whether the leader has lost this host, and has just asked its server in vain.
     private boolean isSilent(int backend) {
         return !isHere(backend)
@@ -629,8 +639,7 @@ final class ClusterServers implements AutoCloseable {
         Map<Integer, CompletableFuture<Reply>> replies = new TreeMap<>();
         for (int id : direct.keySet().stream().filter(this::takesPart).toList()) {
             if (isSilent(id)) {
-                CompletableFuture<Reply> _ = lookOnce(id);
-                reports.put(id, Report.unknown(id));
+                reports.put(id, lookLater(id));
             } else {
                 replies.put(id, postLook(id));
             }

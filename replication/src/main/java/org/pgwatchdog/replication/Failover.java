@@ -27,6 +27,7 @@ import org.pgwatchdog.replication.rules.ClusterView;
 import org.pgwatchdog.replication.rules.Details;
 import org.pgwatchdog.replication.rules.Report;
 import org.pgwatchdog.replication.rules.Succession;
+import org.pgwatchdog.replication.rules.SynchronousMode;
 import org.pgwatchdog.replication.step.Polling;
 import org.pgwatchdog.replication.step.StepFailure;
 
@@ -99,6 +100,10 @@ final class Failover {
         if (!cluster.hasDaemon(wish.lost())) {
             succession.unfenced();
         }
+        // A cluster record names each successor before its promotion.
+        if (cluster.isResumingFailover() && roster.limits().synchronous() == SynchronousMode.OFF) {
+            succession.resumed();
+        }
         succession.preferBesideLeader(databases::savesLeaderMove);
     }
 
@@ -109,10 +114,9 @@ final class Failover {
         return this;
     }
 
-    /// Makes this the continuation of an earlier leader's failover.
-    Failover resumed() {
-        succession.resumed();
-        return this;
+    /// Makes this the continuation of the cluster's own failover, which has ended without a primary.
+    void continueAfter(Failover earlier) {
+        succession.continueAfter(earlier.succession);
     }
 
     /// Makes this a switchover that an operator has requested, which must not lose any WAL.

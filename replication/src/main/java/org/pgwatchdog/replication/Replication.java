@@ -93,8 +93,8 @@ public final class Replication implements AutoCloseable {
     /// The primary for which this leader has found no successor yet; negative if there is none.
     private volatile int lost = -1;
 
-    /// Whether an earlier leader had begun the failover of that primary.
-    private volatile boolean resumed;
+    /// The last failover, if it was the cluster's own and has found no successor.
+    private volatile @Nullable Failover unsuccessful;
 
     private volatile Duration crashRecoveryTimeout = CrashFailover.LOSSLESS_PERIOD;
     private volatile String vacancy = "";
@@ -249,11 +249,10 @@ public final class Replication implements AutoCloseable {
     /// @param old the primary that the cluster gives up
     /// @param successor the standby that an operator has chosen; negative if the best one is to be promoted
     public Reply failOver(int old, int successor) {
-        // A cluster record names each successor before its promotion.
-        resumed = cluster.isResumingFailover() && !promotesByRecord();
         Failover failover = failover(old, successor, false, false);
         boolean planned = switching.get() && old != switchedTo;
         Reply reply = run(planned ? failover.planned() : failover.inAHurry(), old, FAILOVER);
+        unsuccessful = reply.succeeded() ? null : failover;
         if (planned && reply.succeeded() && reply.report().backend() != old) {
             switchedTo = reply.report().backend();
         }
@@ -285,8 +284,7 @@ public final class Replication implements AutoCloseable {
 
     private Failover failover(int old, int successor, boolean forced, boolean mayAttach) {
         Succession.Wish wish = new Succession.Wish(old, successor, forced, databases.lastPrimary());
-        var failover = new Failover(databases, cluster, turns, wish, mayAttach);
-        return resumed ? failover.resumed() : failover;
+        return new Failover(databases, cluster, turns, wish, mayAttach);
     }
 
     /// Another request can take its turn between two attempts.
@@ -304,12 +302,12 @@ public final class Replication implements AutoCloseable {
 
     private Reply runInTurn(Failover failover, int old, Duration limit) {
         Report former = databases.lastPrimary();
+        unsuccessful = null;
         Reply reply = failover.run(limit);
         if (failover.isOvertaken()) {
             return reply;
         }
         lost = reply.succeeded() ? -1 : old;
-        resumed &= !reply.succeeded();
         vacancy = reply.failure().toString();
         if (reply.succeeded()) {
             cluster.promoted(reply.report().backend());
@@ -455,6 +453,7 @@ public final class Replication implements AutoCloseable {
             filling = null;
             boolean isCalm =
                     view.inTouch()
+                            && lost < 0
                             && cluster.view().primary() == view.primary()
                             && members.filter(MemberKeeper::isUrgent).isEmpty();
             pause = isCalm ? WATCH : WATCH_CLOSELY;
@@ -539,7 +538,7 @@ public final class Replication implements AutoCloseable {
         Report primary =
                 view.primary() < 0
                         ? Report.of(-1, Report.State.STANDBY)
-                        : databases.look(view.primary());
+                        : databases.lookUnlessSilent(view.primary());
         if (primary.is(Report.State.PRIMARY)) {
             lost = -1;
             vacancy = "";
@@ -620,6 +619,10 @@ public final class Replication implements AutoCloseable {
         String before = vacancy;
         Failover failover =
                 filling == null ? failover(lost, formerPrimary(view), false, true) : filling;
+        Failover earlier = unsuccessful;
+        if (filling == null && lost >= 0 && earlier != null) {
+            failover.continueAfter(earlier);
+        }
         boolean hurries =
                 filling == null
                         && lost < 0

@@ -34,6 +34,12 @@ final class Observer {
                 mirror("unfenced", (twin, _) -> twin.unfenced()),
                 mirror("catchUpFailed", (twin, _) -> twin.catchUpFailed()),
                 mirror(
+                        "continueAfter",
+                        (twin, call) -> {
+                            Succession earlier = call.argument(Succession.class);
+                            twin.continueAfter(unbounded.getOrDefault(earlier, earlier));
+                        }),
+                mirror(
                         "preferBesideLeader",
                         (twin, call) -> twin.preferBesideLeader(call.argument(IntPredicate.class))),
                 mirror(

@@ -71,6 +71,7 @@ public final class Succession {
     private boolean unfenced;
     private IntPredicate besideLeader = _ -> false;
     private boolean catchUpFailed;
+    private boolean awaitsAttachment;
     private boolean maintenance;
 
     /// The standbys that have responded so far. The first report of each shows its state before this failover changed
@@ -163,6 +164,13 @@ public final class Succession {
         mayHavePromoted = true;
     }
 
+    /// Takes over the findings of a failover that has ended without a primary. A failed catch-up is not repeated if that failover only
+    /// lacked the permission to attach another server instead.
+    public void continueAfter(Succession earlier) {
+        mayHavePromoted |= earlier.mayHavePromoted;
+        catchUpFailed = earlier.catchUpFailed && earlier.awaitsAttachment;
+    }
+
     /// Prefers the backends on the leader's host to standbys that are equal in all other respects, including the LSN.
     public void preferBesideLeader(IntPredicate backends) {
         besideLeader = backends;
@@ -242,6 +250,7 @@ public final class Succession {
     public Step next(Duration elapsed, ClusterView view, Collection<Report> reports) {
         Step step = plan(elapsed, view, reports);
         obstacle = step instanceof Step.Wait ? obstacle : Obstacle.NONE;
+        awaitsAttachment = step instanceof Step.Attach;
         promotedAt = step instanceof Step.Promote ? elapsed : promotedAt;
         return step;
     }

@@ -71,6 +71,20 @@ final class SuccessionTest {
     }
 
     @Test
+    void theNextFailoverDoesNotRepeatAFailedCatchUpIfItCanAttachTheSource() {
+        view = view(-1, 1);
+        Report[] reports = {silent(0), cutOff(1, 1, 90), cutOff(2, 1, 95)};
+        assertThat(next(reports)).isEqualTo(new Step.CatchUp(1, 2));
+        succession.catchUpFailed();
+        assertThat(next(reports)).isEqualTo(new Step.Attach(2));
+
+        Succession earlier = succession;
+        succession = wish(0, -1, false, NO_REPORT);
+        succession.continueAfter(earlier);
+        assertThat(next(reports)).isEqualTo(new Step.Attach(2));
+    }
+
+    @Test
     void aDetachedStandbyGivesWhatItHasAndStaysDetached() {
         view = view(0, 0, 1);
         assertThat(next(silent(0), cutOff(1, 1, 90), cutOff(2, 1, 95)))
