@@ -608,8 +608,8 @@ public final class Replication implements AutoCloseable {
     }
 
     private void fillVacancy(ClusterView view) {
-        if (lost >= 0 && lost == view.primary()) {
-            // The lost server has been the primary again, so the cluster is not about to detach it.
+        if (lost >= 0 && (lost == view.primary() || (filling == null && view.isAttached(lost)))) {
+            // The lost server is back, and another leader may have promoted it since.
             lost = -1;
             filling = null;
         }
