@@ -31,7 +31,7 @@ final class RepairProgress {
         String slot = Slots.of(standby.backend());
         if (standby.is(Report.State.UNKNOWN)) {
             protectedUntil.putIfAbsent(slot, began.plus(FIRST_ANSWER));
-        } else if (hasAdvanced(replayed, slot, standby.server().replayed()) || isWorking(standby)) {
+        } else if (replays(slot, standby) || isWorking(standby)) {
             protectedUntil.put(slot, now.plus(GRACE));
         }
     }
@@ -49,6 +49,12 @@ final class RepairProgress {
 
     boolean protects(Duration now, String slot) {
         return now.compareTo(protectedUntil.getOrDefault(slot, now)) < 0;
+    }
+
+    /// A former primary that still runs advances by its own writes.
+    private boolean replays(String slot, Report standby) {
+        return hasAdvanced(replayed, slot, standby.server().replayed())
+                && !standby.is(Report.State.PRIMARY);
     }
 
     private static boolean hasAdvanced(Map<String, Long> positions, String slot, long lsn) {

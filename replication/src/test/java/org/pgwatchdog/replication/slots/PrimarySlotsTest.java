@@ -96,6 +96,13 @@ final class PrimarySlotsTest {
     }
 
     @Test
+    void writesOfASecondPrimaryAreNoProgress() {
+        Report.State state = Report.State.PRIMARY;
+        assertThat(changesAt(0, BEYOND_LIMIT, standby(300, 0).with(state))).startsWith("DROP");
+        assertThat(changesAt(2, BEYOND_LIMIT, standby(400, 0).with(state))).startsWith("DROP");
+    }
+
+    @Test
     void standbyThatIsCatchingUpMayReconnect() {
         assertThat(changesAt(0, state(primary(900, active(SLOT, 400)), ROOMY), STOPPED)).isEmpty();
         assertThat(changesAt(2, state(primary(900, active(SLOT, 500)), ROOMY), STOPPED)).isEmpty();
