@@ -443,18 +443,13 @@ final class ClusterServers implements AutoCloseable {
             supervisor.order(Upkeep.Order.FOLLOW);
             return supervisor.complete(Reply.of(database.report()));
         }
-        ManagedServer.Change lastCheck = () -> confirmPromotion(database, terms);
+        ManagedServer.Change lastCheck =
+                order.kind() == Order.Kind.PROMOTE
+                        ? () -> confirmPromotion(database, terms)
+                        : () -> confirmSource(database, order);
         Reply reply =
-                mayFollow(database, order)
-                        ? database.withProgress(
-                                supervisor.complete(database.carryOut(order, terms, lastCheck)))
-                        : Reply.failed(
-                                order.backend(),
-                                "backend "
-                                        + order.backend()
-                                        + " has been a primary, and may have WAL that backend "
-                                        + order.other()
-                                        + " lacks");
+                database.withProgress(
+                        supervisor.complete(database.carryOut(order, terms, lastCheck)));
         if (order.kind() == Order.Kind.LOOK) {
             reply = supervisor.withResultOfCopy(reply, order.forced());
         }
@@ -480,11 +475,22 @@ final class ClusterServers implements AutoCloseable {
         }
     }
 
-    /// A former primary is compared with its new source here, because a leader of an earlier release does not do that.
+    private void confirmSource(ManagedServer database, Order order) throws StepFailure {
+        if (!mayFollow(database, order)) {
+            throw StepFailure.of(
+                    "backend "
+                            + order.backend()
+                            + " has been a primary, and may have WAL that backend "
+                            + order.other()
+                            + " lacks");
+        }
+    }
+
+    /// A former primary is compared with its new source here, because a leader of an earlier release does not do that, and because an
+    /// earlier promotion may have finished since the leader saw the server.
     private boolean mayFollow(ManagedServer database, Order order) {
-        boolean follows = order.kind() == Order.Kind.FOLLOW || order.kind() == Order.Kind.CATCH_UP;
-        if (!follows || !database.isIsolated()) {
-            return true;
+        if (!database.isIsolated()) {
+            return !database.wasToldToPromote() || database.report().is(Report.State.STANDBY);
         }
         Report own = database.report();
         Reply source = send(Order.of(Order.Kind.INSPECT, order.other()));

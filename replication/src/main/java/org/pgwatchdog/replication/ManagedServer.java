@@ -257,7 +257,7 @@ final class ManagedServer implements AutoCloseable {
 
     /// Carries out an order that is for this database itself.
     ///
-    /// @param lastCheck runs immediately before a promotion
+    /// @param lastCheck runs immediately before a promotion or a change of the source, while no other change is possible
     Reply carryOut(Order order, Terms terms, Change lastCheck) {
         try {
             if (order.kind().isOfFailover()) {
@@ -306,8 +306,16 @@ final class ManagedServer implements AutoCloseable {
                 case DEMOTE -> change(this::demote);
                 case CUT_OFF ->
                         change(terms.withoutArchive() ? this::suspendArchive : this::cutOff);
-                case CATCH_UP -> change(() -> receiveFrom(upstream(order.other(), "")));
-                case FOLLOW -> change(() -> followSuccessor(order.other()));
+                case CATCH_UP ->
+                        change(() -> {
+                            lastCheck.make();
+                            receiveFrom(upstream(order.other(), ""));
+                        });
+                case FOLLOW ->
+                        change(() -> {
+                            lastCheck.make();
+                            followSuccessor(order.other());
+                        });
                 case PROMOTE ->
                         change(() -> {
                             promoter.promote(order.other(), terms, lastCheck);

@@ -246,6 +246,30 @@ final class RecoveryScenariosTest extends ScenarioFixture {
         assertThat(play(Mutant.NONE, 3, scenario)).isEmpty();
     }
 
+    /// The order to follow waits for the end of the promotion, after which the server has WAL of its own.
+    @Test
+    void aServerThatIsBeingPromotedRefusesAnOutdatedOrderToFollow() {
+        Runnable scenario =
+                () -> {
+                    world.cluster.detach(a.id);
+                    SimPostgres successor = awaitPromotion();
+                    SimDaemon daemon = successor.host.daemon.orElseThrow();
+                    var order = Order.of(Order.Kind.FOLLOW, successor.id, a.id);
+                    daemon.process.start(
+                            "earlier leader",
+                            () ->
+                                    daemon.log(
+                                            "refused: "
+                                                    + daemon.replication
+                                                            .carryOut(order)
+                                                            .failure()));
+                    run.pass(3000);
+                    assertThat(world.story)
+                            .anyMatch(line -> line.matches(".*refused: .* has been a primary.*"));
+                };
+        assertThat(play(Mutant.NONE, 3, scenario)).isEmpty();
+    }
+
     private void loseAllButA() {
         world.faults.powerOff(a);
         world.faults.powerOff(b);
