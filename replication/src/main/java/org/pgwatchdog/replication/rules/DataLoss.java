@@ -74,7 +74,15 @@ record DataLoss(
     private boolean recordNamesLostPrimary() {
         int lost = wish.lost();
         return record.isInUse()
-                && (lost < 0 || lost == record.primary() || record.replaced().contains(lost));
+                && (lost < 0
+                        || lost == record.primary()
+                        || record.replaced().contains(lost)
+                        || precedesRecord(wish.lastPrimary()));
+    }
+
+    /// The backend status can still name a primary that was replaced long ago, for example if the leader's host was frozen.
+    private boolean precedesRecord(Report last) {
+        return isLost(last) && last.timeline() > 0 && last.timeline() < record.timeline();
     }
 
     private Report sourceOfSettings() {

@@ -11,6 +11,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.IntFunction;
 import java.util.function.LongFunction;
 import org.junit.jupiter.api.Test;
 import org.pgwatchdog.database.WalPosition;
@@ -120,6 +121,22 @@ final class VerifiedPromotionTest {
         assertThat(nextWithAllAttached(record, wish, recorded, silent(1), silent(2)))
                 .as("SAFETY: backend 1 may have been promoted by hand")
                 .isInstanceOf(Step.Wait.class);
+    }
+
+    /// Backend 1 was frozen after its promotion to timeline 2, and backend 0 has replaced it. An outdated status names backend 1.
+    @Test
+    void aLostPrimaryOnATimelineBeforeTheRecordedOneBlocksNoFailover() {
+        FullRecord record = FullRecord.of(ClusterRecord.NONE.writtenBy(0, 3, Set.of()));
+        Report recorded = after(1, 200, Reports.synchronous("ANY 1 (b)", cutOff(0, 3, 300)));
+        IntFunction<Step> stepAfter =
+                timeline -> {
+                    Report last = Reports.synchronous("ANY 1 (a)", primary(1, timeline, 210));
+                    var wish = new Succession.Wish(1, -1, false, after(1, 200, last));
+                    return nextWithAllAttached(record, wish, recorded, silent(1));
+                };
+
+        assertThat(stepAfter.apply(2)).isEqualTo(new Step.Promote(0));
+        assertThat(stepAfter.apply(4)).as("SAFETY").isInstanceOf(Step.Wait.class);
     }
 
     @Test
