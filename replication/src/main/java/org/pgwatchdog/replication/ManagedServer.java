@@ -266,13 +266,7 @@ final class ManagedServer implements AutoCloseable {
             switch (order.kind()) {
                 case LOOK -> {}
                 case INSPECT -> {
-                    Report report = report();
-                    WalHistory history =
-                            (report.is(Report.State.PRIMARY)
-                                            || (report.answers() && order.other() >= 0))
-                                    ? session.history(report.timeline())
-                                    : WalHistory.NONE;
-                    return new Reply(Trouble.NONE, "", report, history, 0, false);
+                    return inspect(order.other() >= 0);
                 }
                 case SWITCH_WAL -> session.switchWal(order.forced());
                 case WRITE_BACK -> installed().ifPresent(LocalServer::writeBackDirtyPages);
@@ -307,15 +301,8 @@ final class ManagedServer implements AutoCloseable {
                 case CUT_OFF ->
                         change(terms.withoutArchive() ? this::suspendArchive : this::cutOff);
                 case CATCH_UP ->
-                        change(() -> {
-                            lastCheck.make();
-                            receiveFrom(upstream(order.other(), ""));
-                        });
-                case FOLLOW ->
-                        change(() -> {
-                            lastCheck.make();
-                            followSuccessor(order.other());
-                        });
+                        changeAfter(lastCheck, () -> receiveFrom(upstream(order.other(), "")));
+                case FOLLOW -> changeAfter(lastCheck, () -> followSuccessor(order.other()));
                 case PROMOTE ->
                         change(() -> {
                             promoter.promote(order.other(), terms, lastCheck);
@@ -334,6 +321,23 @@ final class ManagedServer implements AutoCloseable {
             return Reply.failed(
                     member.backend(), "backend " + member.backend() + ": " + e.getMessage());
         }
+    }
+
+    /// Returns the report, with the timeline history if this is a primary or `evenOfStandby` is set.
+    private Reply inspect(boolean evenOfStandby) throws SessionException {
+        Report report = report();
+        WalHistory history =
+                (report.is(Report.State.PRIMARY) || (report.answers() && evenOfStandby))
+                        ? session.history(report.timeline())
+                        : WalHistory.NONE;
+        return new Reply(Trouble.NONE, "", report, history, 0, false);
+    }
+
+    private void changeAfter(Change check, Change change) throws StepFailure {
+        change(() -> {
+            check.make();
+            change.make();
+        });
     }
 
     /// How many steps of failovers it has been ordered to take. What was decided before one of them is outdated.
