@@ -703,7 +703,8 @@ public final class Succession {
         Optional<Obstacle> risk =
                 wish.forced()
                         ? Optional.empty()
-                        : risk(elapsed, view, loss, strays)
+                        : pendingPromotion(elapsed, all, furthest)
+                                .or(() -> risk(elapsed, view, loss, all, strays))
                                 .or(() -> replacement.objection(furthest));
         return ambiguity(latest)
                 .or(() -> risk.map(this::waitFor))
@@ -822,6 +823,24 @@ public final class Succession {
                 && (!one.has(Flag.ISOLATED) || one.backend() == wish.preferred());
     }
 
+    /// A promotion continues without the server's node, and SQL does not show it. Without epochs, a report does not say whether
+    /// it comes from the node, so the failover also waits if the chosen standby is no longer the most advanced one.
+    private Optional<Obstacle> pendingPromotion(
+            Duration elapsed, List<Report> all, Report furthest) {
+        Predicate<Report> isOvertaken =
+                one ->
+                        !promotions.epoch().isStored()
+                                && one.is(State.STANDBY)
+                                && !one.hasAllOf(furthest);
+        return all.stream()
+                .filter(one -> one.backend() == promoted)
+                .filter(isOvertaken.or(one -> one.has(Flag.NODE_UNREACHABLE)))
+                .filter(_ -> elapsed.minus(promotedAt).compareTo(PATIENCE) < 0)
+                .findFirst()
+                .map(_ ->
+                        Obstacle.of("the promotion of backend " + promoted + " may still finish"));
+    }
+
     /// Returns the reason why a promotion at this moment might lose data that another server has; empty if there is
     /// none.
     ///
@@ -829,7 +848,11 @@ public final class Succession {
     /// [#PATIENCE] for A to start again. After that it continues only if no synchronously acknowledged commit can be
     /// missing and, with asynchronous replication, the loss is within `replication_max_loss`.
     private Optional<Obstacle> risk(
-            Duration elapsed, ClusterView view, DataLoss loss, List<Report> strays) {
+            Duration elapsed,
+            ClusterView view,
+            DataLoss loss,
+            List<Report> all,
+            List<Report> strays) {
         List<Report> unknown =
                 loss.unknown().stream().filter(one -> !strays.contains(one)).toList();
         if (record.isUnknown()) {
@@ -840,13 +863,6 @@ public final class Succession {
             return new LossWithoutRecord(loss).unknownPrimaryAmong(unknown, limits);
         }
         for (Report one : unknown) {
-            // A promotion continues without the server's node, and SQL does not show it.
-            if (one.backend() == promoted
-                    && one.has(Flag.NODE_UNREACHABLE)
-                    && elapsed.minus(promotedAt).compareTo(PATIENCE) < 0) {
-                return Optional.of(
-                        Obstacle.of("the promotion of backend " + promoted + " may still finish"));
-            }
             if (isWorthWaitingFor(one, loss) && elapsed.compareTo(PATIENCE) < 0) {
                 return Optional.of(
                         Obstacle.of(
@@ -858,7 +874,7 @@ public final class Succession {
         return loss.missingCommit()
                 .or(() -> excessiveLoss(loss))
                 .map(Obstacle::possibleLoss)
-                .or(() -> silentSuccessor(view, unknown));
+                .or(() -> silentSuccessor(view, all));
     }
 
     private boolean isWorthWaitingFor(Report one, DataLoss loss) {
@@ -916,10 +932,10 @@ public final class Succession {
     ///
     /// For example, A is lost, B is told to promote, and B then stops responding. B may already be accepting writes, so
     /// C is not promoted until the cluster has detached B. A cluster record names each successor before its promotion.
-    private Optional<Obstacle> silentSuccessor(ClusterView view, List<Report> unknown) {
+    private Optional<Obstacle> silentSuccessor(ClusterView view, List<Report> all) {
         IntPredicate mayBePromoted =
                 id -> mayHavePromoted || promotions.epoch().awaitsVerificationOf(id);
-        return unknown.stream()
+        return all.stream()
                 .filter(one -> one.is(State.UNKNOWN) && view.isAttached(one.backend()))
                 .map(Report::backend)
                 .filter(id -> id == promoted || (mayBePromoted.test(id) && id != wish.lost()))

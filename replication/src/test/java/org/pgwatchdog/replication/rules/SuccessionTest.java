@@ -2,6 +2,7 @@ package org.pgwatchdog.replication.rules;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.pgwatchdog.replication.rules.Reports.NO_REPORT;
+import static org.pgwatchdog.replication.rules.Reports.after;
 import static org.pgwatchdog.replication.rules.Reports.cutOff;
 import static org.pgwatchdog.replication.rules.Reports.down;
 import static org.pgwatchdog.replication.rules.Reports.primary;
@@ -51,6 +52,16 @@ final class SuccessionTest {
                 "is being promoted");
         assertThat(next(silent(0), cutOff(1, 1, 90), primary(2, 2, 96)))
                 .isEqualTo(new Step.Done(2));
+    }
+
+    @Test
+    void anOrderedPromotionMayFinishAlthoughAServerWithMoreWalReturns() {
+        assertThat(next(silent(0), cutOff(1, 1, 90))).isEqualTo(new Step.Promote(1));
+
+        Report[] reports = {silent(0), cutOff(1, 1, 90), after(1, 90, cutOff(2, 2, 95))};
+        assertWaits(next(reports), "the promotion of backend 1 may still finish");
+        elapsed = Succession.PATIENCE;
+        assertThat(next(reports)).isNotInstanceOf(Step.Wait.class);
     }
 
     @Test
