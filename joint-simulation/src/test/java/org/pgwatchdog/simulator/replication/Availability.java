@@ -180,6 +180,8 @@ final class Availability {
                         readable()
                                 .filter(this::hasRequiredWal)
                                 .filter(world.checker::hasAllCommits)
+                                .filter(one ->
+                                        !world.checker.continuesAbandonedTimeline(recorded, one))
                                 .noneMatch(one -> recorded.branch.isOrFollows(one.branch)));
     }
 }

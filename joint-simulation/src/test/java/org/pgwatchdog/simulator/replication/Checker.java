@@ -699,7 +699,7 @@ final class Checker {
 
     /// A standby can have received a timeline that a failover abandons, and be promoted later. No node can tell that timeline from
     /// another one with the same ID.
-    private boolean continuesAbandonedTimeline(SimPostgres primary, SimPostgres writer) {
+    boolean continuesAbandonedTimeline(SimPostgres primary, SimPostgres writer) {
         Promotions.End end = lastPromotions.superseded().get(writer.id);
         return writer.isolated
                 && end != null
