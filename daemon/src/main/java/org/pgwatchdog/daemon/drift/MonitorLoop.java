@@ -168,8 +168,7 @@ final class MonitorLoop {
     /// Detects that the process was frozen. A node that held the address must then not repair anything based on what
     /// was true before, because another node may lead by now. The pause ends when this node raises the address again.
     private void checkLateness(Duration took, Duration planned) {
-        Duration half = Durations.half(node.lease());
-        Duration allowed = half.compareTo(LATE_MIN) > 0 ? half : LATE_MIN;
+        Duration allowed = Durations.longer(Durations.half(node.lease()), LATE_MIN);
         if (took.minus(planned).compareTo(allowed) > 0) {
             settledAt = now().plus(SETTLE);
             whenLate = node.stand();
@@ -210,9 +209,7 @@ final class MonitorLoop {
                 switch (stand) {
                     case Stand.Holding _ -> Duration.ZERO;
                     case Stand.StandingBy _ ->
-                            node.rules().interval().compareTo(thoroughInterval) > 0
-                                    ? node.rules().interval()
-                                    : thoroughInterval;
+                            Durations.longer(node.rules().interval(), thoroughInterval);
                 };
         return requested.get() != null
                 || lastLook.isEmpty()
@@ -246,16 +243,12 @@ final class MonitorLoop {
     private void seenThoroughly(boolean nowReady) {
         Duration again = ready ? THOROUGH_AGAIN : thoroughInterval.multipliedBy(2);
         thoroughInterval =
-                nowReady || again.compareTo(THOROUGH_INTERVAL) > 0 ? THOROUGH_INTERVAL : again;
+                nowReady ? THOROUGH_INTERVAL : Durations.shorter(again, THOROUGH_INTERVAL);
         ready = nowReady;
     }
 
     private Duration lookLimit() {
-        Duration interval = node.rules().interval();
-        if (interval.compareTo(LOOK_MIN) < 0) {
-            return LOOK_MIN;
-        }
-        return interval.compareTo(LOOK_MAX) > 0 ? LOOK_MAX : interval;
+        return Durations.shorter(Durations.longer(node.rules().interval(), LOOK_MIN), LOOK_MAX);
     }
 
     private void act(Stand stand, List<Sighting> sightings) {

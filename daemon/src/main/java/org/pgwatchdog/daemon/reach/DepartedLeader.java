@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 import org.pgwatchdog.command.time.TimeLimit;
+import org.pgwatchdog.core.model.Durations;
 import org.pgwatchdog.core.model.NodeSnapshot;
 import org.pgwatchdog.core.model.WatchdogState;
 import org.slf4j.Logger;
@@ -46,7 +47,7 @@ final class DepartedLeader {
             return;
         }
         Duration rest = RELEASE_MAX.minus(sinceShutdown().orElse(RELEASE_MAX));
-        var time = new TimeLimit(rest.compareTo(limit) < 0 ? rest : limit);
+        var time = new TimeLimit(Durations.shorter(rest, limit));
         try {
             boolean told = false;
             while (!time.spent()

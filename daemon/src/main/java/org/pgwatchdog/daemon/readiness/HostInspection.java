@@ -5,7 +5,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -21,6 +20,7 @@ import org.pgwatchdog.bridge.conf.PgpoolConf;
 import org.pgwatchdog.bridge.conf.SettingsResult;
 import org.pgwatchdog.bridge.conf.WatchdogSettings;
 import org.pgwatchdog.command.time.Task;
+import org.pgwatchdog.core.model.Durations;
 import org.pgwatchdog.daemon.failover.DerivedLogins;
 import org.pgwatchdog.daemon.wiring.RunOptions;
 import org.pgwatchdog.replication.ServerReadiness;
@@ -189,7 +189,7 @@ final class HostInspection {
                         check(
                                 last.question(),
                                 false,
-                                Collections.min(List.of(AGE, last.retry().multipliedBy(2))));
+                                Durations.shorter(AGE, last.retry().multipliedBy(2)));
                         HostAnswer _ = publish();
                     }
                 };
