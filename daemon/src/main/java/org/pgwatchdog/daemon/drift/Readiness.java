@@ -7,7 +7,6 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.pgwatchdog.daemon.status.KnownProblem;
-import org.pgwatchdog.daemon.status.NoticeLog;
 import org.pgwatchdog.daemon.status.ReadinessReport;
 import org.pgwatchdog.vip.aws.AwsProblem;
 import org.pgwatchdog.vip.drift.Finding;
@@ -29,11 +28,6 @@ final class Readiness {
     private final Map<String, ReadinessReport> methods = new TreeMap<>();
     private final Map<String, Integer> checksInVain = new TreeMap<>();
     private boolean outOfReach;
-
-    /// The readiness of the virtual IP.
-    Readiness(NoticeLog notices, Runnable listener) {
-        this(new DriftLog(notices, DriftLog.VIRTUAL_IP), listener, _ -> true);
-    }
 
     /// @param listener is called when [#lastingProblems] may have changed
     /// @param needsApi false for a method that already points to this host

@@ -70,20 +70,7 @@ public record HistoryEntry(
         }
     }
 
-    /// An event without details.
-    public HistoryEntry(
-            long sequence,
-            Instant at,
-            HybridTime stamp,
-            String code,
-            NoticeLevel level,
-            String text,
-            Optional<Takeover> takeover,
-            Optional<Promotion> promotion) {
-        this(sequence, at, stamp, code, level, text, takeover, promotion, EventDetails.NONE);
-    }
-
-    /// An event that does not summarize a change of the primary.
+    /// An event without details that does not summarize a change of the primary.
     public HistoryEntry(
             long sequence,
             Instant at,
@@ -92,7 +79,7 @@ public record HistoryEntry(
             NoticeLevel level,
             String text,
             Optional<Takeover> takeover) {
-        this(sequence, at, stamp, code, level, text, takeover, Optional.empty());
+        this(sequence, at, stamp, code, level, text, takeover, Optional.empty(), EventDetails.NONE);
     }
 
     public JsonObject toJson() {

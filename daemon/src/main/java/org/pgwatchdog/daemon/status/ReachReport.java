@@ -24,20 +24,12 @@ public record ReachReport(
         List<String> duplicates) {
     /// Nothing is monitored.
     public static final ReachReport NONE =
-            new ReachReport(Optional.empty(), Optional.empty(), Optional.empty(), Map.of());
+            new ReachReport(
+                    Optional.empty(), Optional.empty(), Optional.empty(), Map.of(), List.of());
 
     public ReachReport {
         peers = Map.copyOf(peers);
         duplicates = List.copyOf(duplicates);
-    }
-
-    /// A report without duplicates of the virtual IP.
-    public ReachReport(
-            Optional<Vip> vip,
-            Optional<Zone> zone,
-            Optional<Outside> outside,
-            Map<NodeId, Peer> peers) {
-        this(vip, zone, outside, peers, List.of());
     }
 
     /// Whether peers have tested the virtual IP, and none of them reaches it.

@@ -109,7 +109,11 @@ class DriftWatchTest {
 
     @Test
     void aProblemLastsFromItsSecondCheckOrAFailedAttemptUntilItsEnd() {
-        var readiness = new Readiness(new NoticeLog(history), () -> {});
+        var readiness =
+                new Readiness(
+                        new DriftLog(new NoticeLog(history), DriftLog.VIRTUAL_IP),
+                        () -> {},
+                        _ -> true);
         var noAnswer = List.of(new Finding(6, "no answer", "wait"));
         readiness.report("aws_eip", noAnswer);
         readiness.report("aws_eip", List.of());
@@ -277,7 +281,11 @@ class DriftWatchTest {
 
     @Test
     void whatKeepsTheAddressFromBeingRaisedIsToldOnceAndWhenItIsOver() {
-        var readiness = new Readiness(new NoticeLog(history), () -> {});
+        var readiness =
+                new Readiness(
+                        new DriftLog(new NoticeLog(history), DriftLog.VIRTUAL_IP),
+                        () -> {},
+                        _ -> true);
         var noRegion = new Finding(9, "no region", "name one");
         var noZone = new Finding(10, "no zone", "create it");
         readiness.report("aws_eip", List.of(noRegion));

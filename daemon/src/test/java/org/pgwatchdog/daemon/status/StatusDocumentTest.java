@@ -87,7 +87,8 @@ class StatusDocumentTest {
                                     Optional.empty(),
                                     Optional.of(new KnownProblem(105, "it is impaired", "move")))),
                     Optional.of(new ReachReport.Outside(false, Optional.of(NOW), "none answers")),
-                    Map.of(NodeId.of(1), new ReachReport.Peer(false, NOW, Optional.empty())));
+                    Map.of(NodeId.of(1), new ReachReport.Peer(false, NOW, Optional.empty())),
+                    List.of());
 
     @Test
     void listsTheChangesOfThePrimary() {
