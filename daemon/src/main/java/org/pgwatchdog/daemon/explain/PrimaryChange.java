@@ -9,7 +9,6 @@ import static org.pgwatchdog.replication.PromotionEvent.PROMOTION_STARTED;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneId;
-import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -59,9 +58,6 @@ record PrimaryChange(PeerHistory node, HistoryEntry choice, List<HistoryEntry> e
 
     /// How far the timeline extends before the first and after the last event of the promotion.
     private static final Duration MARGIN = Duration.ofSeconds(30);
-
-    private static final DateTimeFormatter MOMENT =
-            DateTimeFormatter.ofPattern("yyyy-MM-dd HH:mm:ss.SSS");
 
     PrimaryChange {
         events = List.copyOf(events);
@@ -176,7 +172,7 @@ record PrimaryChange(PeerHistory node, HistoryEntry choice, List<HistoryEntry> e
         out.add("Lost WAL:  " + last(PROMOTION_LOSS).orElse("unknown"));
         out.add(
                 "Began:     "
-                        + MOMENT.format(began().atZone(zone))
+                        + TimelineText.MOMENT.format(began().atZone(zone))
                         + ", run by node "
                         + node.label());
         out.add("\nServers when they were compared:");

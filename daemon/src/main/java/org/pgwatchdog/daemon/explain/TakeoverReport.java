@@ -8,7 +8,9 @@ import java.time.InstantSource;
 import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -192,8 +194,7 @@ public final class TakeoverReport implements HistoryProvider {
     /// @param silent nodes without an answer to the previous question; they are not asked again
     private CollectedHistories gather(
             ClusterSnapshot now, HistoryQuestion question, List<PeerHistory.Missing> silent) {
-        List<CompletableFuture<PeerHistory>> asked = new ArrayList<>();
-        List<NodeSnapshot> askedNodes = new ArrayList<>();
+        Map<NodeSnapshot, CompletableFuture<PeerHistory>> asked = new LinkedHashMap<>();
         List<PeerHistory.Missing> missing = new ArrayList<>(silent);
         for (NodeSnapshot node : now.nodes()) {
             int id = node.id().value();
@@ -205,21 +206,19 @@ public final class TakeoverReport implements HistoryProvider {
                         new PeerHistory.Missing(
                                 id, node.name(), "the built-in watchdog keeps no event history"));
             } else {
-                asked.add(ask(node, question));
-                askedNodes.add(node);
+                asked.put(node, ask(node, question));
             }
         }
         List<PeerHistory> witnesses = new ArrayList<>();
         witnesses.add(PeerHistory.here(now.local().value(), now.localNode().name(), own(question)));
-        for (int index = 0; index < asked.size(); index++) {
-            NodeSnapshot node = askedNodes.get(index);
+        asked.forEach((node, answer) -> {
             try {
-                witnesses.add(asked.get(index).join());
+                witnesses.add(answer.join());
             } catch (CompletionException failed) {
                 missing.add(
                         new PeerHistory.Missing(node.id().value(), node.name(), reasonOf(failed)));
             }
-        }
+        });
         witnesses.sort(Comparator.comparingInt(PeerHistory::id));
         missing.sort(Comparator.comparingInt(PeerHistory.Missing::id));
         return new CollectedHistories(

@@ -12,8 +12,7 @@ import org.pgwatchdog.daemon.status.Takeover;
 
 /// The explanation of a takeover as text for people (docs/diagnose/explain.md).
 final class TimelineText {
-    private static final DateTimeFormatter MOMENT =
-            DateTimeFormatter.ofPattern("yyyy-MM-dd HH:mm:ss.SSS");
+    static final DateTimeFormatter MOMENT = DateTimeFormatter.ofPattern("yyyy-MM-dd HH:mm:ss.SSS");
 
     private final MergedTimeline timeline;
     private final CollectedHistories histories;
