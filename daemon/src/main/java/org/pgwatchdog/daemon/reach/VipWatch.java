@@ -11,6 +11,7 @@ import org.jspecify.annotations.Nullable;
 import org.pgwatchdog.command.time.PeriodicWatch;
 import org.pgwatchdog.core.effect.NoticeLevel;
 import org.pgwatchdog.core.model.ClusterSnapshot;
+import org.pgwatchdog.core.model.Durations;
 import org.pgwatchdog.core.model.NodeSnapshot;
 import org.pgwatchdog.core.model.VipReach;
 import org.pgwatchdog.daemon.status.ReachReport;
@@ -125,12 +126,13 @@ final class VipWatch implements AutoCloseable {
             node.peerReports().say(Optional.empty());
             return;
         }
-        show(sight.get());
+        ReachReport.Vip seen = reportOf(sight.get());
+        view = seen;
         boolean claimed =
                 after.get().leader().isPresent()
                         && after.get().leader().equals(before.get().leader())
                         && after.get().quorum().permitsEscalation();
-        say(claimed);
+        say(seen, claimed);
         detector.observe(sight.get(), claimed)
                 .ifPresent(_ -> tell(sight.get(), leaderOf(after.get())));
     }
@@ -181,51 +183,37 @@ final class VipWatch implements AutoCloseable {
         return cluster.leader().flatMap(id -> cluster.node(id.value()));
     }
 
-    private void show(VipSight sight) {
+    private ReachReport.Vip reportOf(VipSight sight) {
         Instant now = Instant.now();
         boolean ok = sight instanceof VipSight.Answered;
         ReachReport.Vip old = view;
         Instant since = old != null && old.ok() == ok ? old.since() : now;
-        view =
-                switch (sight) {
-                    case VipSight.Answered(Duration took, String by) ->
-                            new ReachReport.Vip(
-                                    true,
-                                    now,
-                                    since,
-                                    Optional.of(took),
-                                    Optional.of(by),
-                                    Optional.empty());
-                    case VipSight.Missed(String why) ->
-                            new ReachReport.Vip(
-                                    false,
-                                    now,
-                                    since,
-                                    Optional.empty(),
-                                    Optional.empty(),
-                                    Optional.of(why));
-                };
+        return switch (sight) {
+            case VipSight.Answered(Duration took, String by) ->
+                    new ReachReport.Vip(
+                            true, now, since, Optional.of(took), Optional.of(by), Optional.empty());
+            case VipSight.Missed(String why) ->
+                    new ReachReport.Vip(
+                            false,
+                            now,
+                            since,
+                            Optional.empty(),
+                            Optional.empty(),
+                            Optional.of(why));
+        };
     }
 
     /// Updates this node's report to its peers. A single failure does not change it. While no leader claims the
     /// address, failures are not reported at all.
-    private void say(boolean claimed) {
-        ReachReport.Vip seen = view;
-        if (seen == null) {
-            return;
-        }
+    private void say(ReachReport.Vip seen, boolean claimed) {
         missed = seen.ok() || !claimed ? 0 : missed + 1;
         if (!seen.ok() && !claimed) {
             node.peerReports().say(Optional.empty());
         } else if (seen.ok() || missed >= LifecheckLimits.VIP_MISSES) {
-            Duration since = Duration.between(seen.since(), seen.checkedAt());
-            node.peerReports()
-                    .say(
-                            Optional.of(
-                                    new VipReach(
-                                            seen.ok(),
-                                            since.isNegative() ? Duration.ZERO : since,
-                                            seen.latency())));
+            Duration since =
+                    Durations.longer(
+                            Duration.between(seen.since(), seen.checkedAt()), Duration.ZERO);
+            node.peerReports().say(Optional.of(new VipReach(seen.ok(), since, seen.latency())));
         }
     }
 
