@@ -69,24 +69,11 @@ final class LocalChecks {
         String name = "node " + node.id();
         return Stream.of(
                         refusal.filter(one -> one.backend() == primary),
-                        address(Role.LEADER)
-                                .flatMap(LocalChecks::blockage)
-                                .map(why ->
-                                        FindingKind.VIP_BLOCKED.onHost(
-                                                "clients cannot reach the virtual IP on "
-                                                        + name
-                                                        + ": "
-                                                        + why,
-                                                DOCTOR)),
-                        address(Role.PRIMARY)
-                                .flatMap(LocalChecks::blockage)
-                                .map(why ->
-                                        FindingKind.PRIMARY_ADDRESS_BLOCKED.onHost(
-                                                "clients cannot reach the primary address on "
-                                                        + name
-                                                        + ": "
-                                                        + why,
-                                                DOCTOR)),
+                        blocked(Role.LEADER, FindingKind.VIP_BLOCKED, "the virtual IP"),
+                        blocked(
+                                Role.PRIMARY,
+                                FindingKind.PRIMARY_ADDRESS_BLOCKED,
+                                "the primary address"),
                         address(Role.PRIMARY)
                                 .flatMap(one -> one.failure().get())
                                 .map(why ->
@@ -101,6 +88,13 @@ final class LocalChecks {
                                                 "")))
                 .flatMap(Optional::stream)
                 .toList();
+    }
+
+    private Optional<HostFinding> blocked(Role role, FindingKind kind, String subject) {
+        String cause = "clients cannot reach " + subject + " on node " + node.id() + ": ";
+        return address(role)
+                .flatMap(LocalChecks::blockage)
+                .map(why -> kind.onHost(cause + why, DOCTOR));
     }
 
     /// All findings of this host. A stopped Pgpool-II is among them even if the node may lead without one.

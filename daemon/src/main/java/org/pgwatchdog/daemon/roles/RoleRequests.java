@@ -90,7 +90,8 @@ record RoleRequests(PeerRequests peers) {
     ///
     /// @return waits for the answers, which keep the order of the nodes. Built-in watchdogs, earlier releases and nodes that are
     ///     late are left out
-    Supplier<Map<NodeId, Answer>> ask(List<NodeSnapshot> nodes, Question question) {
+    Supplier<Map<NodeId, Answer>> ask(List<NodeSnapshot> nodes, Role role, boolean recheck) {
+        var question = new Question(role, recheck);
         var time = new TimeLimit(question.limit());
         List<PendingReply<Answer>> replies =
                 peers.askAll(
@@ -111,8 +112,8 @@ record RoleRequests(PeerRequests peers) {
     /// Has the nodes repeat their checks for the leadership, because an outage of the AWS API may have just begun. A node that
     /// knows the request but does not finish them is unfit. Blocks, with a limit.
     Map<NodeId, Answer> verify(List<NodeSnapshot> nodes) {
-        var repeated = ask(nodes, new Question(Role.LEADER, true));
-        Map<NodeId, Answer> answers = ask(nodes, new Question(Role.LEADER, false)).get();
+        var repeated = ask(nodes, Role.LEADER, true);
+        Map<NodeId, Answer> answers = ask(nodes, Role.LEADER, false).get();
         answers.putAll(repeated.get());
         answers.replaceAll((node, answer) -> answer.requiringVerification(node));
         return answers;

@@ -133,10 +133,7 @@ final class RoleTransfer {
     private List<Handover.Candidate> targets(
             List<NodeSnapshot> nodes, Function<NodeId, Stream<Integer>> primaries) {
         List<Handover.Candidate> candidates = new ArrayList<>();
-        var answers =
-                new RoleRequests(node.peers())
-                        .ask(nodes, new RoleRequests.Question(role, true))
-                        .get();
+        var answers = new RoleRequests(node.peers()).ask(nodes, role, true).get();
         answers.forEach((id, answer) -> {
             if (answer.verified()) {
                 primaries

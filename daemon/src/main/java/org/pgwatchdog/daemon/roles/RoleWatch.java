@@ -151,29 +151,26 @@ public final class RoleWatch implements AutoCloseable {
                         ? RoleTransfer.possibleLeaders(cluster)
                         : cluster.node(wanted.get().value()).filter(NodeSnapshot::joined).stream()
                                 .toList();
-        AwsPlacement placement = placements.get(Role.LEADER);
-        if (placement != null && placement.pointsHere()) {
-            return LeaderChoice.of(
-                    wanted,
-                    nodes.stream().map(NodeSnapshot::id).toList(),
-                    requests.verify(nodes),
-                    RoleNode.primaryOf(cluster),
-                    automatic);
-        }
-        Function<Boolean, LeaderChoice> choice =
-                recheck ->
+        List<NodeId> candidates = nodes.stream().map(NodeSnapshot::id).toList();
+        Function<Map<NodeId, RoleRequests.Answer>, LeaderChoice> choice =
+                answers ->
                         LeaderChoice.of(
                                 wanted,
-                                nodes.stream().map(NodeSnapshot::id).toList(),
-                                requests.ask(nodes, new RoleRequests.Question(Role.LEADER, recheck))
-                                        .get(),
+                                candidates,
+                                answers,
                                 RoleNode.primaryOf(cluster),
                                 automatic);
-        LeaderChoice first = choice.apply(false);
+        AwsPlacement placement = placements.get(Role.LEADER);
+        if (placement != null && placement.pointsHere()) {
+            return choice.apply(requests.verify(nodes));
+        }
+        LeaderChoice first = choice.apply(requests.ask(nodes, Role.LEADER, false).get());
         // A busy node can miss the first question, but its priority shows that it may be unfit.
         boolean doubtful =
                 first.refusal().isPresent() || nodes.stream().allMatch(one -> one.priority() == 0);
-        return doubtful && !automatic ? choice.apply(true) : first;
+        return doubtful && !automatic
+                ? choice.apply(requests.ask(nodes, Role.LEADER, true).get())
+                : first;
     }
 
     /// Asks the holder of a role why its address serves no client, and returns at once. The result blocks for half a second at most.
@@ -191,7 +188,8 @@ public final class RoleWatch implements AutoCloseable {
         var answers =
                 requests.ask(
                         cluster.nodes().stream().filter(one -> holders.contains(one.id())).toList(),
-                        new RoleRequests.Question(role, false));
+                        role,
+                        false);
         return () ->
                 answers.get().values().stream()
                         .map(RoleRequests.Answer::outage)
