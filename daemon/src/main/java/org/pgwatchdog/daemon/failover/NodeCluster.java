@@ -31,6 +31,7 @@ import org.pgwatchdog.daemon.peer.RequestFailure;
 import org.pgwatchdog.daemon.peer.RequestFailure.Reason;
 import org.pgwatchdog.daemon.placement.BackendHosts;
 import org.pgwatchdog.daemon.placement.SwitchoverHandover;
+import org.pgwatchdog.daemon.record.RecordMembers;
 import org.pgwatchdog.daemon.restart.RestartMark;
 import org.pgwatchdog.database.MaintenanceMarker;
 import org.pgwatchdog.replication.Cluster;
@@ -489,12 +490,7 @@ final class NodeCluster implements Cluster, Nodes {
 
     @Override
     public List<RecordMember> recordMembers() {
-        Optional<ClusterSnapshot> now = snapshot();
-        return node.records()
-                .all(id ->
-                        now.flatMap(it -> it.node(id.value()))
-                                .filter(one -> one.kind() == NodeSnapshot.Kind.PGWATCHDOG)
-                                .isPresent());
+        return node.records().all(RecordMembers.pgwatchdogsIn(snapshot()));
     }
 
     @Override

@@ -10,6 +10,7 @@ import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -23,7 +24,6 @@ import org.pgwatchdog.core.event.Event;
 import org.pgwatchdog.core.model.ClusterSnapshot;
 import org.pgwatchdog.core.model.NodeAddress;
 import org.pgwatchdog.core.model.NodeId;
-import org.pgwatchdog.core.model.NodeSnapshot;
 import org.pgwatchdog.core.model.WatchdogConfig;
 import org.pgwatchdog.daemon.failover.ReplicationStatus;
 import org.pgwatchdog.daemon.loop.CoreAnswers;
@@ -238,14 +238,8 @@ public final class LocalMember implements MemberNode {
 
     @Override
     public SortedMap<Integer, RecordMember> acceptors() {
-        Optional<ClusterSnapshot> now = snapshot();
-        return node.records()
-                .byNode(
-                        node.settings().get(),
-                        id ->
-                                now.flatMap(it -> it.node(id.value()))
-                                        .filter(one -> one.kind() == NodeSnapshot.Kind.PGWATCHDOG)
-                                        .isPresent());
+        Predicate<NodeId> mayAsk = RecordMembers.pgwatchdogsIn(snapshot());
+        return node.records().byNode(node.settings().get(), mayAsk);
     }
 
     @Override

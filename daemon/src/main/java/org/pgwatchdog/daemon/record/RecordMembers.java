@@ -12,7 +12,9 @@ import java.util.function.Predicate;
 import org.pgwatchdog.bridge.conf.SynchronousSetting;
 import org.pgwatchdog.bridge.conf.WatchdogSettings;
 import org.pgwatchdog.bridge.conf.WitnessSettings;
+import org.pgwatchdog.core.model.ClusterSnapshot;
 import org.pgwatchdog.core.model.NodeId;
+import org.pgwatchdog.core.model.NodeSnapshot;
 import org.pgwatchdog.daemon.peer.PeerRequests;
 import org.pgwatchdog.daemon.peer.RequestFailure;
 import org.pgwatchdog.daemon.peer.RequestFailure.Reason;
@@ -101,6 +103,14 @@ public final class RecordMembers implements AutoCloseable {
     /// The witness store, if it is a member.
     public Optional<WitnessStore> witness() {
         return witness;
+    }
+
+    /// The nodes that understand requests; none without a snapshot.
+    public static Predicate<NodeId> pgwatchdogsIn(Optional<ClusterSnapshot> cluster) {
+        return id ->
+                cluster.flatMap(now -> now.node(id.value()))
+                        .filter(one -> one.kind() == NodeSnapshot.Kind.PGWATCHDOG)
+                        .isPresent();
     }
 
     /// All members.
