@@ -351,10 +351,7 @@ public final class MetricsText {
                         + " after it.");
         // Prometheus rejects a second sample with the same labels.
         forecast.warnings().stream()
-                .map(warning ->
-                        labelsOf(warning.backend(), backends)
-                                + ","
-                                + label("code", ReplicationStatus.word(warning.trouble().code())))
+                .map(warning -> labelsOf(warning, backends))
                 .distinct()
                 .forEach(labels -> sample(labels, 1));
         gauges(
@@ -365,14 +362,7 @@ public final class MetricsText {
                         warning
                                 .difference()
                                 .map(name ->
-                                        labelsOf(warning.backend(), backends)
-                                                + ","
-                                                + label(
-                                                        "code",
-                                                        ReplicationStatus.word(
-                                                                warning.trouble().code()))
-                                                + ","
-                                                + label("name", name))
+                                        labelsOf(warning, backends) + "," + label("name", name))
                                 .stream())
                 .distinct()
                 .forEach(labels -> sample(labels, 1));
@@ -580,6 +570,11 @@ public final class MetricsText {
                 label("backend", id),
                 label("host", backend.host()),
                 label("port", backend.port()));
+    }
+
+    private static String labelsOf(Forecast.Warning warning, List<PoolConfig.Backend> backends) {
+        String code = ReplicationStatus.word(warning.trouble().code());
+        return labelsOf(warning.backend(), backends) + "," + label("code", code);
     }
 
     private static String labelsOf(NodeSnapshot node) {
