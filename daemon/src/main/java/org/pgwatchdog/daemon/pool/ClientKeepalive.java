@@ -8,7 +8,6 @@ import java.lang.foreign.Linker;
 import java.lang.foreign.MemorySegment;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import org.pgwatchdog.command.CFunction;
 
@@ -93,37 +92,22 @@ public record ClientKeepalive(int port, Duration timeout) {
     private boolean hasPort(int descriptor, Arena arena, MemorySegment errno) {
         MemorySegment address = arena.allocate(JAVA_INT);
         MemorySegment length = arena.allocateFrom(JAVA_INT, Integer.BYTES);
-        return (int)
-                                GETSOCKNAME.call(
-                                        errno,
-                                        descriptor,
-                                        address.address(),
-                                        length.address(),
-                                        0,
-                                        0,
-                                        0)
-                        == 0
-                && address.asByteBuffer().getChar(2) == port;
+        long result =
+                GETSOCKNAME.call(errno, descriptor, address.address(), length.address(), 0, 0, 0);
+        return (int) result == 0 && address.asByteBuffer().getChar(2) == port;
     }
 
     private boolean setTimes(int socket, Arena arena, MemorySegment errno) {
         int interval = (int) Math.max(1, timeout.toSeconds() / (2 * PROBES));
-        return Map.of(TCP_KEEPIDLE, interval * PROBES, TCP_KEEPINTVL, interval, TCP_KEEPCNT, PROBES)
-                .entrySet()
-                .stream()
-                .allMatch(option -> {
-                    MemorySegment value =
-                            arena.allocateFrom(JAVA_INT, option.getValue().intValue());
-                    return (int)
-                                    SETSOCKOPT.call(
-                                            errno,
-                                            socket,
-                                            IPPROTO_TCP,
-                                            option.getKey(),
-                                            value.address(),
-                                            Integer.BYTES,
-                                            0)
-                            == 0;
-                });
+        return setOption(socket, TCP_KEEPIDLE, interval * PROBES, arena, errno)
+                && setOption(socket, TCP_KEEPINTVL, interval, arena, errno)
+                && setOption(socket, TCP_KEEPCNT, PROBES, arena, errno);
+    }
+
+    private static boolean setOption(
+            int socket, int option, int value, Arena arena, MemorySegment errno) {
+        long address = arena.allocateFrom(JAVA_INT, value).address();
+        return (int) SETSOCKOPT.call(errno, socket, IPPROTO_TCP, option, address, Integer.BYTES, 0)
+                == 0;
     }
 }
