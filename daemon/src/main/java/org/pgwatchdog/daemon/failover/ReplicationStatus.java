@@ -165,15 +165,14 @@ public record ReplicationStatus(
     /// The member `replication` of a backend in the status document.
     public JsonOut toJson(Report report) {
         int source = report.receiver().source();
+        String slotName =
+                report.receiver().slot().isEmpty()
+                        ? Slots.of(report.backend())
+                        : report.receiver().slot();
         Optional<Report.Slot> slot =
                 primary().stream()
                         .flatMap(one -> one.server().slots().stream())
-                        .filter(one ->
-                                one.name()
-                                        .equals(
-                                                report.receiver().slot().isEmpty()
-                                                        ? Slots.of(report.backend())
-                                                        : report.receiver().slot()))
+                        .filter(one -> one.name().equals(slotName))
                         .findFirst();
         return new JsonOut()
                 .put("state", word(report.state()))

@@ -104,7 +104,11 @@ record PoolReadiness(WatchdogSettings settings, PgpoolConf conf, RunOptions opti
                                 standbys,
                                 standbys.size(),
                                 one -> logins(one, all.replication())));
-        found.addAll(List.of(pcp(view), rules().ofPoolAddresses(), certificateExpiry()));
+        found.addAll(
+                List.of(
+                        pcp(view),
+                        rules().ofPoolAddresses(),
+                        certificate().flatMap(this::expiryOf)));
         return found.stream().flatMap(Optional::stream).toList();
     }
 
@@ -195,35 +199,27 @@ record PoolReadiness(WatchdogSettings settings, PgpoolConf conf, RunOptions opti
     }
 
     /// Pgpool-II reads its certificate only when it starts. If the file has changed since, it is asked for the one that it uses.
-    private Optional<HostFinding> certificateExpiry() {
-        return certificate()
-                .flatMap(file -> {
-                    try {
-                        List<X509Certificate> chain = new ArrayList<>(Expiry.certificatesIn(file));
-                        FileTime changed = (FileTime) Files.getAttribute(file, "unix:ctime");
-                        if (changed.toMillis()
-                                > settings.local().pidFile().toFile().lastModified()) {
-                            chain.addAll(
-                                    PresentedCertificates.of(
-                                            LifecheckWiring.localOf(settings).host(),
-                                            settings.local().port()));
-                        }
-                        return Expiry.ofChain(
-                                chain,
-                                Instant.now(),
-                                name(),
-                                "renew " + file + ", and restart Pgpool-II");
-                    } catch (IOException e) {
-                        return Optional.of(
-                                HostFinding.unchecked(
-                                        Step.SERVE,
-                                        HostFinding.ANY,
-                                        "the TLS certificate of "
-                                                + name()
-                                                + " could not be checked: "
-                                                + e.getMessage()));
-                    }
-                });
+    private Optional<HostFinding> expiryOf(Path file) {
+        try {
+            List<X509Certificate> chain = new ArrayList<>(Expiry.certificatesIn(file));
+            FileTime changed = (FileTime) Files.getAttribute(file, "unix:ctime");
+            if (changed.toMillis() > settings.local().pidFile().toFile().lastModified()) {
+                chain.addAll(
+                        PresentedCertificates.of(
+                                LifecheckWiring.localOf(settings).host(), settings.local().port()));
+            }
+            return Expiry.ofChain(
+                    chain, Instant.now(), name(), "renew " + file + ", and restart Pgpool-II");
+        } catch (IOException e) {
+            return Optional.of(
+                    HostFinding.unchecked(
+                            Step.SERVE,
+                            HostFinding.ANY,
+                            "the TLS certificate of "
+                                    + name()
+                                    + " could not be checked: "
+                                    + e.getMessage()));
+        }
     }
 
     private Optional<Path> certificate() {
