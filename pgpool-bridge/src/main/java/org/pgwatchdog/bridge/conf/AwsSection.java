@@ -67,16 +67,9 @@ record AwsSection(ConfigValues configValues) {
                             .clusterWide(),
                     Parameter.matching("aws_route53_record", DNS_NAME, "a full DNS name")
                             .clusterWide(),
-                    Parameter.of(
-                                    "aws_route53_ttl",
-                                    new Kind.Time(Duration.ZERO, Duration.ofDays(7), "s", false),
-                                    "10s")
+                    Parameter.time("aws_route53_ttl", Duration.ZERO, Duration.ofDays(7), "10s")
                             .clusterWide(),
-                    Parameter.shaped(
-                                    "aws_route53_address",
-                                    Validators::isAddress,
-                                    "an IPv4 or IPv6 address")
-                            .perHost(),
+                    Parameter.address("aws_route53_address").perHost(),
                     Parameter.flag("aws_route53_delete_on_release", false).clusterWide(),
                     Parameter.flag("aws_route53_compare_and_swap", false).clusterWide(),
                     Parameter.shaped(

@@ -71,22 +71,16 @@ record BridgeSection(ConfigValues configValues) {
                             .perHost(),
                     Parameter.text("bridge_pcp_user", "").perHost(),
                     Parameter.text("bridge_pcp_passfile", "").perHost(),
-                    Parameter.shaped(
-                                    "bridge_pcp_listen",
-                                    text -> Validators.endpoint(text).isPresent(),
-                                    "host:port")
+                    Parameter.shaped("bridge_pcp_listen", Validators::isEndpoint, "host:port")
                             .perHost(),
                     bridgeLimit("bridge_command_timeout", "1min").clusterWide(),
                     bridgeLimit("bridge_follow_primary_timeout", "30min").clusterWide(),
                     Parameter.text(RECOVERY_BEGIN, "").perHost(),
                     Parameter.text(RECOVERY_END, "").perHost(),
-                    Parameter.of(
+                    Parameter.time(
                                     "bridge_poll_interval",
-                                    new Kind.Time(
-                                            Duration.ofMillis(100),
-                                            Duration.ofSeconds(10),
-                                            "s",
-                                            false),
+                                    Duration.ofMillis(100),
+                                    Duration.ofSeconds(10),
                                     "1s")
                             .perHost());
 
@@ -312,7 +306,6 @@ record BridgeSection(ConfigValues configValues) {
     }
 
     private static Parameter bridgeLimit(String name, String value) {
-        return Parameter.of(
-                name, new Kind.Time(Duration.ofMillis(100), Duration.ofDays(1), "s", false), value);
+        return Parameter.time(name, Duration.ofMillis(100), Duration.ofDays(1), value);
     }
 }

@@ -9,10 +9,7 @@ final class DatabaseCheckSetting {
 
     static final List<OwnParameter> OWN =
             List.of(
-                    Parameter.shaped(
-                                    NAME,
-                                    text -> text.isEmpty() || Validators.endpoint(text).isPresent(),
-                                    "host:port, or '' for off")
+                    Parameter.shaped(NAME, Validators::isEndpoint, "host:port, or '' for off")
                             .perHost());
 
     private DatabaseCheckSetting() {}

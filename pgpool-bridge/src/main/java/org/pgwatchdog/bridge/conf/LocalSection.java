@@ -42,24 +42,21 @@ record LocalSection(ConfigValues configValues) {
                     Parameter.flag("local_pgpool", true).perHost(),
                     directory("control_socket_dir").perHost(),
                     directory("state_dir").perHost(),
-                    Parameter.shaped(
+                    Parameter.matching(
                                     "control_socket_group",
-                                    text -> text.matches("[A-Za-z_][A-Za-z0-9_.-]*"),
+                                    "[A-Za-z_][A-Za-z0-9_.-]*",
                                     "the name of a group")
                             .perHost(),
                     Parameter.of(
                                     "http_listen",
                                     new Kind.Text(
-                                            text ->
-                                                    text.isEmpty()
-                                                            || Validators.endpoint(text)
-                                                                    .isPresent(),
+                                            text -> text.isEmpty() || Validators.isEndpoint(text),
                                             "host:port, or '' for off"),
                                     "127.0.0.1:9900")
                             .perHost(),
                     Parameter.shaped(
                                     "leader_listen",
-                                    text -> text.isEmpty() || Validators.endpoint(text).isPresent(),
+                                    Validators::isEndpoint,
                                     "host:port, or '' for off")
                             .perHost(),
                     Parameter.choice("wd_log_format", "text", "json").perHost(),

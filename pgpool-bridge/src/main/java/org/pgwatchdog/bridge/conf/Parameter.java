@@ -69,14 +69,19 @@ record Parameter(
         return of(name, new Kind.Whole(1024, 65_535, value == 0), Integer.toString(value));
     }
 
+    /// A time whose plain number means seconds.
+    static Parameter time(String name, Duration min, Duration max, String value) {
+        return of(name, new Kind.Time(min, max, "s", false), value);
+    }
+
     /// A time in seconds, 0 or more.
     static Parameter seconds(String name, String value) {
-        return of(name, new Kind.Time(Duration.ZERO, FOREVER, "s", false), value);
+        return time(name, Duration.ZERO, FOREVER, value);
     }
 
     /// A time in seconds that must not be 0.
     static Parameter period(String name, String value) {
-        return of(name, new Kind.Time(SHORTEST_PERIOD, FOREVER, "s", false), value);
+        return time(name, SHORTEST_PERIOD, FOREVER, value);
     }
 
     /// A time in milliseconds, 0 or more.
@@ -106,6 +111,11 @@ record Parameter(
                 name,
                 new Kind.Text(text -> text.isEmpty() || shape.test(text), valid + ", or ''"),
                 "");
+    }
+
+    /// An IPv4 or IPv6 address, or the empty text.
+    static Parameter address(String name) {
+        return shaped(name, Validators::isAddress, "an IPv4 or IPv6 address");
     }
 
     /// Text that matches a regular expression; the empty text is valid, too.

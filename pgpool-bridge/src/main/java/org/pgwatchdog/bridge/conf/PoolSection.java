@@ -36,13 +36,10 @@ record PoolSection(ConfigValues configValues) {
                     Parameter.flag("failover_if_affected_tuples_mismatch", false).appliedByReload(),
                     Parameter.flag("replicate_select", false).appliedByReload(),
                     Parameter.flag("connection_cache", true).appliedByReload(),
-                    Parameter.of(
+                    Parameter.time(
                                     "client_idle_limit_in_recovery",
-                                    new Kind.Time(
-                                            Duration.ofSeconds(-1),
-                                            Duration.ofSeconds(Integer.MAX_VALUE),
-                                            "s",
-                                            false),
+                                    Duration.ofSeconds(-1),
+                                    Duration.ofSeconds(Integer.MAX_VALUE),
                                     "0s")
                             .appliedByReload(),
                     Parameter.flag("insert_lock", true).appliedByReload(),

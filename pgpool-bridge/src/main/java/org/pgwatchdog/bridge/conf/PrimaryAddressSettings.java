@@ -22,18 +22,13 @@ final class PrimaryAddressSettings {
 
     static final List<OwnParameter> OWN =
             List.of(
-                    Parameter.shaped(NAME, Validators::isAddress, "an IPv4 or IPv6 address")
-                            .clusterWide(),
+                    Parameter.address(NAME).clusterWide(),
                     Parameter.matching(EIP, AwsSection.ALLOCATION_ID, "eipalloc-…").clusterWide(),
                     Parameter.shaped(EIP_PRIVATE_IP, Validators::isIpv4, "an IPv4 address")
                             .perHost(),
                     Parameter.matching(RECORD, AwsSection.DNS_NAME, "a full DNS name")
                             .clusterWide(),
-                    Parameter.shaped(
-                                    RECORD_ADDRESS,
-                                    Validators::isAddress,
-                                    "an IPv4 or IPv6 address")
-                            .perHost());
+                    Parameter.address(RECORD_ADDRESS).perHost());
 
     private PrimaryAddressSettings() {}
 

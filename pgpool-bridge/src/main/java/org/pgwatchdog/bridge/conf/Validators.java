@@ -82,6 +82,10 @@ final class Validators {
                 .map(port -> new Endpoint(checkedHost, port));
     }
 
+    static boolean isEndpoint(String text) {
+        return endpoint(text).isPresent();
+    }
+
     /// An address, or an address and a port; an IPv6 address with a port is in brackets.
     static Optional<Endpoint> nameServer(String text) {
         boolean portGiven = text.lastIndexOf(':') > text.lastIndexOf(']');

@@ -16,8 +16,7 @@ record VipSection(ConfigValues configValues) {
     /// The parameters of Pgpool-II.
     static final List<Parameter> NATIVE =
             List.of(
-                    Parameter.shaped(
-                            "delegate_ip", Validators::isAddress, "an IPv4 or IPv6 address"),
+                    Parameter.address("delegate_ip"),
                     Parameter.text("if_cmd_path", "/sbin"),
                     Parameter.text(
                             "if_up_cmd",
