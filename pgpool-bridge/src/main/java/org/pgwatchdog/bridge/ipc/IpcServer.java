@@ -151,43 +151,38 @@ public final class IpcServer implements AutoCloseable {
         session.answer(codec.encode(new IpcReply.Failure(message)));
     }
 
-    /// Handles the requests of the sessions on the event loop.
-    private final class SessionListener implements IpcSession.Listener {
-        @Override
-        public void requested(IpcSession session, IpcFrame frame) {
-            Optional<String> refusal = authentication.refusal(frame);
-            if (refusal.isPresent()) {
-                LOG.warn("refused a local client reason=\"{}\" request={}", refusal.get(), frame);
-                fail(session, refusal);
-                return;
-            }
-            IpcRequest request = codec.decode(frame);
-            if (request instanceof IpcRequest.Malformed malformed) {
-                LOG.debug("invalid request request={} reason={}", frame, malformed.reason());
-                session.answer(codec.encode(IpcServerCodec.answer(malformed)));
-                return;
-            }
-            waiting.put(session.client(), session);
-            try {
-                sink.accept(new Event.IpcRequested(session.client(), request));
-            } catch (RuntimeException refused) {
-                LOG.warn("a local client's request could not be queued request={}", frame, refused);
-                waiting.remove(session.client());
-                fail(session, Optional.empty());
-            }
+    /// Handles the request of a session. Like [#unreadable] and [#left], it runs on the event loop.
+    void requested(IpcSession session, IpcFrame frame) {
+        Optional<String> refusal = authentication.refusal(frame);
+        if (refusal.isPresent()) {
+            LOG.warn("refused a local client reason=\"{}\" request={}", refusal.get(), frame);
+            fail(session, refusal);
+            return;
         }
-
-        @Override
-        public void unreadable(IpcSession session) {
-            fail(session, Optional.of("request too long"));
+        IpcRequest request = codec.decode(frame);
+        if (request instanceof IpcRequest.Malformed malformed) {
+            LOG.debug("invalid request request={} reason={}", frame, malformed.reason());
+            session.answer(codec.encode(IpcServerCodec.answer(malformed)));
+            return;
         }
+        waiting.put(session.client(), session);
+        try {
+            sink.accept(new Event.IpcRequested(session.client(), request));
+        } catch (RuntimeException refused) {
+            LOG.warn("a local client's request could not be queued request={}", frame, refused);
+            waiting.remove(session.client());
+            fail(session, Optional.empty());
+        }
+    }
 
-        @Override
-        public void left(IpcSession session) {
-            connected.remove(session.client());
-            if (waiting.remove(session.client()) != null) {
-                sink.accept(new Event.IpcClientGone(session.client()));
-            }
+    void unreadable(IpcSession session) {
+        fail(session, Optional.of("request too long"));
+    }
+
+    void left(IpcSession session) {
+        connected.remove(session.client());
+        if (waiting.remove(session.client()) != null) {
+            sink.accept(new Event.IpcClientGone(session.client()));
         }
     }
 
@@ -197,10 +192,7 @@ public final class IpcServer implements AutoCloseable {
         protected void initChannel(Channel channel) {
             IpcSession session =
                     new IpcSession(
-                            channel,
-                            lastClient.incrementAndGet(),
-                            new SessionListener(),
-                            requestTime);
+                            channel, lastClient.incrementAndGet(), IpcServer.this, requestTime);
             channel.pipeline().addLast(new IpcFrameDecoder(), new IpcFrameEncoder(), session);
             if (connected.size() >= IpcLimits.CLIENTS_MAX) {
                 LOG.warn("too many local clients limit={}", IpcLimits.CLIENTS_MAX);

@@ -19,18 +19,9 @@ import org.slf4j.LoggerFactory;
 final class IpcSession extends SimpleChannelInboundHandler<IpcFrame> {
     private static final Logger LOG = LoggerFactory.getLogger(IpcSession.class);
 
-    /// Receives the events of a session.
-    interface Listener {
-        void requested(IpcSession session, IpcFrame request);
-
-        void unreadable(IpcSession session);
-
-        void left(IpcSession session);
-    }
-
     private final Channel channel;
     private final long client;
-    private final Listener listener;
+    private final IpcServer server;
     private final Duration requestTime;
     private boolean asked;
 
@@ -38,10 +29,10 @@ final class IpcSession extends SimpleChannelInboundHandler<IpcFrame> {
     ///
     /// @param client identifies the connection; never reused
     /// @param requestTime how long the request may take
-    IpcSession(Channel channel, long client, Listener listener, Duration requestTime) {
+    IpcSession(Channel channel, long client, IpcServer server, Duration requestTime) {
         this.channel = channel;
         this.client = client;
-        this.listener = listener;
+        this.server = server;
         this.requestTime = requestTime;
     }
 
@@ -77,12 +68,12 @@ final class IpcSession extends SimpleChannelInboundHandler<IpcFrame> {
         }
         asked = true;
         closeAfter(IpcLimits.REPLY_TIME_MAX, "no reply was received");
-        listener.requested(this, request);
+        server.requested(this, request);
     }
 
     @Override
     public void channelInactive(ChannelHandlerContext context) {
-        listener.left(this);
+        server.left(this);
     }
 
     /// Reports a frame that is too long to the client. Any other error counts as a broken connection.
@@ -91,7 +82,7 @@ final class IpcSession extends SimpleChannelInboundHandler<IpcFrame> {
         LOG.debug("local client failed client={} reason={}", client, cause.getMessage());
         if (cause instanceof DecoderException && !asked) {
             asked = true;
-            listener.unreadable(this);
+            server.unreadable(this);
         } else {
             quietly(context.close());
         }
