@@ -28,10 +28,6 @@ final class PoolWatch implements AutoCloseable {
     private Optional<PoolView> latest = Optional.empty();
     private volatile boolean closed;
 
-    PoolWatch(PoolAccess pool, Consumer<BridgeEvent> listener, Duration interval) {
-        this(pool, listener, interval, BridgeLimits.SIGN_INTERVAL);
-    }
-
     /// @param calmSignInterval how often [PoolAccess#sign] is read while nothing is changing
     PoolWatch(
             PoolAccess pool,

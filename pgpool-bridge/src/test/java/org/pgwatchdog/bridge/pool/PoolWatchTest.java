@@ -24,7 +24,9 @@ final class PoolWatchTest {
 
     @Test
     void poolThatStaysAsItIsIsAskedSeldomAndAtOnceWhenItsStatusChanges() {
-        try (PoolWatch watch = new PoolWatch(new Pool(), _ -> {}, Duration.ofSeconds(1))) {
+        try (PoolWatch watch =
+                new PoolWatch(
+                        new Pool(), _ -> {}, Duration.ofSeconds(1), BridgeLimits.SIGN_INTERVAL)) {
             watch.start();
             await().atMost(BridgeLimits.LOOK_WITH_SIGN.multipliedBy(3))
                     .until(() -> looks.get() == 2);
@@ -46,7 +48,9 @@ final class PoolWatchTest {
     @Test
     void poolThatSignalsEveryChangeIsNotAskedAgainOnceItIsCalm() {
         view = new PoolView(List.of(PRIMARY, new PoolView.Backend(true, true, false)), "pid 1");
-        try (PoolWatch watch = new PoolWatch(new Pool(), _ -> {}, Duration.ofSeconds(1))) {
+        try (PoolWatch watch =
+                new PoolWatch(
+                        new Pool(), _ -> {}, Duration.ofSeconds(1), BridgeLimits.SIGN_INTERVAL)) {
             watch.start();
             await().until(() -> looks.get() == 1);
 
