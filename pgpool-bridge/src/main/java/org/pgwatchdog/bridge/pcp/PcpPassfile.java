@@ -8,7 +8,8 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermission;
-import java.util.EnumSet;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.Collections;
 import java.util.Optional;
 import java.util.Set;
 
@@ -21,13 +22,7 @@ import java.util.Set;
 /// @param file the file's path; it need not exist yet
 public record PcpPassfile(Path file) {
     private static final Set<PosixFilePermission> FOREIGN =
-            EnumSet.of(
-                    PosixFilePermission.GROUP_READ,
-                    PosixFilePermission.GROUP_WRITE,
-                    PosixFilePermission.GROUP_EXECUTE,
-                    PosixFilePermission.OTHERS_READ,
-                    PosixFilePermission.OTHERS_WRITE,
-                    PosixFilePermission.OTHERS_EXECUTE);
+            PosixFilePermissions.fromString("---rwxrwx");
 
     /// Stands for any Unix socket in the file, besides the socket's directory.
     private static final String LOCAL = "localhost";
@@ -99,9 +94,7 @@ public record PcpPassfile(Path file) {
 
     private void checkPermissions() throws IOException {
         try {
-            Set<PosixFilePermission> permissions = EnumSet.copyOf(FOREIGN);
-            permissions.retainAll(Files.getPosixFilePermissions(file));
-            if (!permissions.isEmpty()) {
+            if (!Collections.disjoint(FOREIGN, Files.getPosixFilePermissions(file))) {
                 throw new IOException(
                         name()
                                 + " has group or world access, so it is not used; run chmod 600 "
