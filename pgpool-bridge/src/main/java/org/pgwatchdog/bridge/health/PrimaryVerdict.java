@@ -6,7 +6,6 @@ import java.util.List;
 import java.util.OptionalInt;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import org.pgwatchdog.bridge.engine.BackendRole;
 
 /// Determines the primary by the native rules (`verify_backend_node_status` and `find_primary_node`, pgpool_main.c).
 /// Pure.
@@ -51,13 +50,16 @@ public record PrimaryVerdict(OptionalInt primary, SortedMap<Integer, Status> sta
         boolean recent = false;
         for (BackendSighting sighting : sightings) {
             recent |= sighting.serverVersion() >= VERSION_9_6;
-            statuses.put(sighting.id(), statusOf(sighting.role()));
             switch (sighting.role()) {
-                case PRIMARY -> primaries.add(sighting.id());
-                case STANDBY -> standbys.add(sighting);
-                case UNKNOWN -> {
-                    // It counts as unused.
+                case PRIMARY -> {
+                    primaries.add(sighting.id());
+                    statuses.put(sighting.id(), Status.PRIMARY);
                 }
+                case STANDBY -> {
+                    standbys.add(sighting);
+                    statuses.put(sighting.id(), Status.STANDBY);
+                }
+                case UNKNOWN -> statuses.put(sighting.id(), Status.UNUSED);
             }
         }
         Collections.sort(primaries);
@@ -69,14 +71,6 @@ public record PrimaryVerdict(OptionalInt primary, SortedMap<Integer, Status> sta
             banFalse(backends, primaries, standbys, statuses);
         }
         return new PrimaryVerdict(lastPrimary(statuses), statuses);
-    }
-
-    private static Status statusOf(BackendRole role) {
-        return switch (role) {
-            case PRIMARY -> Status.PRIMARY;
-            case STANDBY -> Status.STANDBY;
-            case UNKNOWN -> Status.UNUSED;
-        };
     }
 
     /// The true primary is the one that all standbys follow. Without one, no primary is marked as invalid.
