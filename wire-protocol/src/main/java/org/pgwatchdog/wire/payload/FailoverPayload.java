@@ -12,7 +12,6 @@ import org.pgwatchdog.core.model.DatabaseEventId;
 import org.pgwatchdog.wire.ProtocolLimits;
 import org.pgwatchdog.wire.json.JsonException;
 import org.pgwatchdog.wire.json.JsonObject;
-import org.pgwatchdog.wire.json.JsonReader;
 import org.pgwatchdog.wire.json.JsonValue;
 import org.pgwatchdog.wire.json.JsonWriter;
 
@@ -44,27 +43,21 @@ public final class FailoverPayload {
 
     /// Reads a failover; empty if there is none, or one in an unknown form, which a later release may use.
     static Optional<FailoverOperation> readOperation(JsonObject object) {
-        return object.optionalText(EVENT_ID).isEmpty() ? Optional.empty() : operation(object);
+        return object.optionalText(EVENT_ID)
+                .flatMap(DatabaseEventId::parse)
+                .map(id -> new FailoverOperation(id, read(object)));
     }
 
     /// Reads the failover that a leader begins; empty for the packet of a native node, and for an unknown form, which a
     /// later release may use.
     public static Optional<FailoverOperation> readStart(byte[] payload) {
-        if (payload.length == 0) {
-            return Optional.empty();
-        }
         try {
-            return JsonReader.parseObject(payload)
-                    .optionalObject(ExtensionPayload.OBJECT)
-                    .flatMap(FailoverPayload::operation);
+            return ExtensionPayload.readAside(payload)
+                    .flatMap(root -> root.optionalObject(ExtensionPayload.OBJECT))
+                    .flatMap(FailoverPayload::readOperation);
         } catch (JsonException _) {
             return Optional.empty();
         }
-    }
-
-    private static Optional<FailoverOperation> operation(JsonObject object) {
-        return DatabaseEventId.parse(object.text(EVENT_ID))
-                .map(id -> new FailoverOperation(id, read(object)));
     }
 
     public static void write(JsonWriter out, FailoverRequest request) {
