@@ -4,6 +4,7 @@ import java.net.URI;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import org.pgwatchdog.core.model.Durations;
 
 /// The settings of the virtual IP's AWS methods. Texts are empty if the value is to be discovered.
 ///
@@ -39,8 +40,7 @@ public record AwsSettings(
     /// @param commandTimeout `vip_command_timeout`
     /// @param apiTimeout `aws_api_timeout`
     public static Duration raisingTimeout(Duration commandTimeout, Duration apiTimeout) {
-        Duration calls = apiTimeout.multipliedBy(CALLS_WHILE_RAISING);
-        return commandTimeout.compareTo(calls) < 0 ? calls : commandTimeout;
+        return Durations.longer(commandTimeout, apiTimeout.multipliedBy(CALLS_WHILE_RAISING));
     }
 
     /// The route-table method.

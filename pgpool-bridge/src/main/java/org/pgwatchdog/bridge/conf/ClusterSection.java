@@ -10,6 +10,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import org.pgwatchdog.bridge.conf.Parameter.Index;
+import org.pgwatchdog.core.model.Durations;
 import org.pgwatchdog.core.model.NodeAddress;
 import org.pgwatchdog.core.model.NodeId;
 import org.pgwatchdog.core.model.PoolConfig;
@@ -157,7 +158,7 @@ record ClusterSection(ConfigValues configValues) {
                         PrimaryAddressSettings.name(configValues).isPresent(),
                         configValues.flag(ReplicationSettings.MANAGE)),
                 poolConfig,
-                longer(ESCALATION_PATIENCE_MIN, VipSection.raisingTimeout(configValues)),
+                Durations.longer(ESCALATION_PATIENCE_MIN, VipSection.raisingTimeout(configValues)),
                 Optional.of(vipLease)
                         .filter(length -> !length.isZero() && !configValues.hasProblems())
                         .map(new LeaseTimes(configValues)::withLength));
@@ -284,9 +285,5 @@ record ClusterSection(ConfigValues configValues) {
         } catch (IOException noProc) {
             return what.equals("ostype") ? "Linux" : "localhost";
         }
-    }
-
-    private static Duration longer(Duration left, Duration right) {
-        return left.compareTo(right) >= 0 ? left : right;
     }
 }

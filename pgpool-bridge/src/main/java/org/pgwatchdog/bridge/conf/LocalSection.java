@@ -88,11 +88,7 @@ record LocalSection(ConfigValues configValues) {
                     "wd_authkey too: to add a key to a cluster that has none, you must"
                             + " stop the cluster");
         }
-        AuthMethod method =
-                configValues.text("wd_auth_method").equals("md5")
-                        ? AuthMethod.MD5
-                        : AuthMethod.HMAC_SHA256;
-        return new Auth(key, accepted, method);
+        return new Auth(key, accepted, configValues.choice("wd_auth_method", AuthMethod.class));
     }
 
     private WatchdogKey key(String name) {

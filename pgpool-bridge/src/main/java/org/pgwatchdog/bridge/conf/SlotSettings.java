@@ -2,7 +2,6 @@ package org.pgwatchdog.bridge.conf;
 
 import java.util.List;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 
 /// The parameters for physical replication slots.
 final class SlotSettings {
@@ -52,10 +51,6 @@ final class SlotSettings {
     }
 
     private static List<String> names(String text) {
-        return Stream.of(text.split(",", -1))
-                .map(String::strip)
-                .filter(name -> !name.isEmpty())
-                .distinct()
-                .toList();
+        return ValueText.list(text, ',').stream().distinct().toList();
     }
 }
