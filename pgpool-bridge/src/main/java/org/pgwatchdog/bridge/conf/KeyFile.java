@@ -35,10 +35,7 @@ public record KeyFile(String key, Stage stage, String other) {
 
     /// The file that this configuration names; empty if the key is written in the configuration itself.
     public static Optional<Path> pathIn(PgpoolConf conf) {
-        return conf.value("wd_authkey")
-                .filter(value -> value.startsWith(SecretFile.PREFIX))
-                .map(value ->
-                        conf.directory().resolve(value.substring(SecretFile.PREFIX.length())));
+        return conf.value("wd_authkey").flatMap(SecretFile::namedBy).map(conf.directory()::resolve);
     }
 
     public static KeyFile read(Path file) throws IOException {

@@ -21,10 +21,10 @@ public final class NeededFiles {
         for (ConfEntry entry : conf.entries()) {
             boolean counts = conf.find(entry.key()).filter(entry::equals).isPresent();
             boolean isSecret = Parameters.find(entry.key()).filter(Parameter::secret).isPresent();
-            if (counts && isSecret && entry.value().startsWith(SecretFile.PREFIX)) {
-                needed.add(
-                        conf.directory()
-                                .resolve(entry.value().substring(SecretFile.PREFIX.length())));
+            if (counts && isSecret) {
+                SecretFile.namedBy(entry.value())
+                        .map(conf.directory()::resolve)
+                        .ifPresent(needed::add);
             }
         }
         return needed.stream().map(Path::toAbsolutePath).filter(Files::exists).distinct().toList();

@@ -65,9 +65,9 @@ public record ReplicationSettings(
 
     /// The file that `setup` has written for the password; empty if the password is anywhere else.
     public Optional<Path> passwordFile() {
-        return Optional.of(password.reveal())
-                .filter(text -> text.startsWith(SecretFile.PREFIX) && text.endsWith(PASSWORD_FILE))
-                .map(text -> Path.of(text.substring(SecretFile.PREFIX.length())));
+        return SecretFile.namedBy(password.reveal())
+                .filter(name -> name.endsWith(PASSWORD_FILE))
+                .map(Path::of);
     }
 
     /// The `application_name` that a backend has as a standby.

@@ -9,10 +9,18 @@ import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermission;
+import java.util.Optional;
 
 /// Reads small files: secrets given as `file:PATH`, and the node id.
 final class SecretFile {
     static final String PREFIX = "file:";
+
+    /// The PATH of a value `file:PATH`; empty for any other value.
+    static Optional<String> namedBy(String value) {
+        return value.startsWith(PREFIX)
+                ? Optional.of(value.substring(PREFIX.length()))
+                : Optional.empty();
+    }
 
     /// The file's text, without line ends at its end and without a byte-order mark.
     ///

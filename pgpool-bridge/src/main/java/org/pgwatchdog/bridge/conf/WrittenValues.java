@@ -222,7 +222,7 @@ final class WrittenValues {
     }
 
     private Optional<String> secret(ConfEntry entry) {
-        String name = entry.value().substring(SecretFile.PREFIX.length());
+        String name = SecretFile.namedBy(entry.value()).orElseThrow();
         String valid =
                 "file:PATH of a readable file of at most " + ConfLimits.SECRET_BYTES_MAX + " bytes";
         try {
