@@ -172,12 +172,12 @@ final class PrimaryAddressSettings {
             case ADDRESS -> {
                 require(values, method, NAME, "an IPv4 or IPv6 address");
                 if (values.flag("vip_bound_to_process")) {
-                    refuseIpv6(values, "vip_bound_to_process");
+                    VipSection.refuseIpv6(values, NAME, "vip_bound_to_process");
                 }
             }
             case AWS_ROUTE_TABLE, AWS_SECONDARY_IP -> {
                 require(values, method, NAME, "an IPv4 address");
-                refuseIpv6(values, VipMethods.names(List.of(method)));
+                VipSection.refuseIpv6(values, NAME, VipMethods.quoted(method));
             }
             case AWS_EIP -> {
                 require(values, method, EIP, "eipalloc-…");
@@ -211,7 +211,7 @@ final class PrimaryAddressSettings {
             values.problem(
                     key,
                     "is not set, but the cluster has a primary address and vip_method has "
-                            + VipMethods.names(List.of(method)),
+                            + VipMethods.quoted(method),
                     valid);
         }
     }
@@ -219,9 +219,7 @@ final class PrimaryAddressSettings {
     private static void requireMethod(ConfigValues values, Vip vip, String key, VipMethod method) {
         if (values.optional(key).isPresent() && !vip.methods().contains(method)) {
             values.problem(
-                    key,
-                    "is set, but vip_method does not have " + VipMethods.names(List.of(method)),
-                    "''");
+                    key, "is set, but vip_method does not have " + VipMethods.quoted(method), "''");
         }
     }
 
@@ -231,15 +229,6 @@ final class PrimaryAddressSettings {
                     command,
                     "does not contain " + PLACEHOLDER + ", so it cannot be used for primary_ip",
                     "a command that takes the address from " + PLACEHOLDER);
-        }
-    }
-
-    private static void refuseIpv6(ConfigValues values, String feature) {
-        if (Validators.isIpv6(values.text(NAME))) {
-            values.problem(
-                    NAME,
-                    "is an IPv6 address, which " + feature + " does not support",
-                    "an IPv4 address");
         }
     }
 

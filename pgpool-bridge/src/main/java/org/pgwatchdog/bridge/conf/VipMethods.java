@@ -28,10 +28,15 @@ final class VipMethods {
         return parse(configValues.text("vip_method")).orElseThrow();
     }
 
-    static String names(List<VipMethod> methods) {
-        return methods.stream()
-                .map(method -> "'" + name(method) + "'")
+    /// All methods, for messages.
+    static String all() {
+        return Stream.of(VipMethod.values())
+                .map(VipMethods::quoted)
                 .collect(Collectors.joining(", "));
+    }
+
+    static String quoted(VipMethod method) {
+        return "'" + name(method) + "'";
     }
 
     private static Optional<VipMethod> named(String word) {

@@ -43,8 +43,7 @@ record VipSection(ConfigValues configValues) {
                                     new Kind.Text(
                                             text -> VipMethods.parse(text).isPresent(),
                                             "one or more, separated by commas, of "
-                                                    + VipMethods.names(
-                                                            List.of(VipMethod.values()))),
+                                                    + VipMethods.all()),
                                     "command")
                             .clusterWide(),
                     Parameter.shaped(
@@ -219,7 +218,7 @@ record VipSection(ConfigValues configValues) {
             }
             case AWS_SECONDARY_IP -> {
                 require(method, "delegate_ip", "an IPv4 address");
-                refuseIpv6(method);
+                refuseIpv6(configValues, "delegate_ip", VipMethods.quoted(method));
             }
             case AWS_EIP -> require(method, "aws_eip_allocation_id", "eipalloc-…");
             case AWS_ROUTE53 -> {
@@ -228,19 +227,18 @@ record VipSection(ConfigValues configValues) {
             }
             case AWS_ROUTE_TABLE -> {
                 require(method, "delegate_ip", "an address outside the VPC's own range");
-                refuseIpv6(method);
+                refuseIpv6(configValues, "delegate_ip", VipMethods.quoted(method));
                 new AwsSection(configValues).judgeRouteTables();
             }
         }
     }
 
-    private void refuseIpv6(VipMethod method) {
-        if (Validators.isIpv6(configValues.text("delegate_ip"))) {
-            configValues.problem(
-                    "delegate_ip",
-                    "is an IPv6 address, which "
-                            + VipMethods.names(List.of(method))
-                            + " does not support",
+    /// Refuses an IPv6 address in `key`, because `feature` needs an IPv4 address.
+    static void refuseIpv6(ConfigValues values, String key, String feature) {
+        if (Validators.isIpv6(values.text(key))) {
+            values.problem(
+                    key,
+                    "is an IPv6 address, which " + feature + " does not support",
                     "an IPv4 address");
         }
     }
@@ -248,9 +246,7 @@ record VipSection(ConfigValues configValues) {
     private void require(VipMethod method, String key, String valid) {
         if (configValues.isMissing(key)) {
             configValues.problem(
-                    key,
-                    "is not set, and vip_method has " + VipMethods.names(List.of(method)),
-                    valid);
+                    key, "is not set, and vip_method has " + VipMethods.quoted(method), valid);
         }
     }
 
