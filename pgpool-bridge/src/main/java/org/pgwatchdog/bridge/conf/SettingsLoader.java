@@ -10,9 +10,6 @@ import org.pgwatchdog.core.model.NodeId;
 
 /// Builds [WatchdogSettings] from files: reads them, checks each value, then checks the values together.
 final class SettingsLoader {
-    static SettingsResult load(List<Path> files, OptionalInt nodeId) {
-        return load(PgpoolConf.read(files), nodeId);
-    }
 
     static SettingsResult load(PgpoolConf conf, OptionalInt nodeId) {
         ConfProblems problems = new ConfProblems();

@@ -57,7 +57,7 @@ public record WatchdogSettings(
     /// @param nodeId the node id of the command line; empty to read the file `pgpool_node_id` beside the first of
     /// `files`
     public static SettingsResult load(List<Path> files, OptionalInt nodeId) {
-        return SettingsLoader.load(files, nodeId);
+        return SettingsLoader.load(PgpoolConf.read(files), nodeId);
     }
 
     /// How the replication between the backends is managed.
