@@ -95,8 +95,9 @@ public final class PcpClient {
     /// Finds out pgpool's release from the names of its parameters, the only way that leaves no error in its log. A
     /// pgpool that does not list them is treated as the newest release.
     private PcpOutcome<PcpNode.Layout> learn(PcpConversation talk) throws IOException {
-        if (spoken.get().isPresent()) {
-            return new PcpOutcome.Done<>(spoken.get().get());
+        Optional<PcpNode.Layout> learned = spoken.get();
+        if (learned.isPresent()) {
+            return new PcpOutcome.Done<>(learned.get());
         }
         PcpOutcome<PcpNode.Layout> layout =
                 ask(
