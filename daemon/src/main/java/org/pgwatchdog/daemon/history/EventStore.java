@@ -19,8 +19,8 @@ import org.pgwatchdog.daemon.status.HistoryEntry;
 /// Stores a node's events on disk. One thread writes and syncs them; adding an event only queues it. If writing fails,
 /// events remain in memory, and the number of those missing on disk is reported once writing works again.
 public final class EventStore implements AutoCloseable {
-    /// Maximum number of events that wait to be written. Further ones are kept in memory only, which is reported when
-    /// writing works again.
+    /// Maximum number of events that wait to be written. Further ones are kept in memory only, which is reported after
+    /// the next write.
     private static final int FACTS_WAITING_MAX = 4_096;
 
     /// Maximum number of events per write.
@@ -127,8 +127,9 @@ public final class EventStore implements AutoCloseable {
                 dirty = true;
             }
             forceNowAndThen();
-            if (failing && !batch.isEmpty()) {
-                tellRecovery();
+            if (!batch.isEmpty()) {
+                failing = false;
+                tellLosses();
             }
         } catch (IOException failed) {
             lost.addAndGet(batch.size());
@@ -144,8 +145,7 @@ public final class EventStore implements AutoCloseable {
         }
     }
 
-    private void tellRecovery() {
-        failing = false;
+    private void tellLosses() {
         long missing = lost.getAndSet(0);
         if (missing > 0) {
             problems.accept(missing + " events are missing in " + file.path());

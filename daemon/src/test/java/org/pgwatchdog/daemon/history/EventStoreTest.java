@@ -11,6 +11,7 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.pgwatchdog.core.effect.NoticeLevel;
@@ -149,6 +150,25 @@ class EventStoreTest {
         assertThat(new EventFile(EventStore.fileOf(later, 9000)).read().entries())
                 .extracting(HistoryEntry::code)
                 .containsExactly("KEPT");
+    }
+
+    @Test
+    void eventsThatOverflowTheQueueAreCounted() throws IOException {
+        Files.writeString(file(), "garbage\n");
+        EventHistory history = new EventHistory(InstantSource.system());
+        // The damage is reported before the writer starts, so it takes none of these events.
+        Consumer<String> flood =
+                problem -> {
+                    for (int count = 0; problems.isEmpty() && count < 4100; count++) {
+                        history.add("FLOOD", NoticeLevel.INFO, "text");
+                    }
+                    problems.add(problem);
+                };
+        try (EventStore store = new EventStore(file(), flood)) {
+            store.start(history);
+            await().atMost(LIMIT).until(() -> problems.size() >= 2);
+        }
+        assertThat(problems.get(1)).isEqualTo("4 events are missing in " + file());
     }
 
     @Test
