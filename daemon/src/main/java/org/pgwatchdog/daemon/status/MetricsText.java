@@ -229,7 +229,7 @@ public final class MetricsText {
         }
         gauges("pgpool_up", "1 while the node reports that its Pgpool-II is running.");
         for (NodeSnapshot node : status.cluster().nodes()) {
-            status.pgpoolUp().apply(node.id()).ifPresent(up -> sample(labelsOf(node), bit(up)));
+            status.pgpoolUpOf(node).ifPresent(up -> sample(labelsOf(node), bit(up)));
         }
     }
 

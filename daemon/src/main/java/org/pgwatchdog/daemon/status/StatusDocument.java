@@ -239,7 +239,7 @@ public record StatusDocument(
     }
 
     /// Whether the node's pgpool runs. The last report of an inactive node is ignored.
-    private Optional<Boolean> pgpoolUpOf(NodeSnapshot node) {
+    Optional<Boolean> pgpoolUpOf(NodeSnapshot node) {
         return node.id().equals(cluster.local()) || node.state().isActive()
                 ? pgpoolUp.apply(node.id())
                 : Optional.empty();

@@ -27,6 +27,7 @@ import org.pgwatchdog.core.model.ClusterSnapshot;
 import org.pgwatchdog.core.model.HybridTime;
 import org.pgwatchdog.core.model.NodeId;
 import org.pgwatchdog.core.model.PoolConfig;
+import org.pgwatchdog.core.model.QuorumStatus;
 import org.pgwatchdog.core.model.WatchdogState;
 import org.pgwatchdog.core.model.WitnessStanding;
 import org.pgwatchdog.daemon.Samples;
@@ -219,6 +220,28 @@ class StatusDocumentTest {
         assertThat(json.getAsJsonArray("nodes").asList())
                 .extracting(node -> node.getAsJsonObject().get("pgpoolUp").toString())
                 .containsExactly("null", "false");
+    }
+
+    @Test
+    void theMetricsOmitTheLastReportOfALostPeer() {
+        var cluster =
+                new ClusterSnapshot(
+                        NodeId.of(0),
+                        Optional.empty(),
+                        0,
+                        QuorumStatus.NO_LEADER,
+                        0,
+                        1,
+                        2,
+                        false,
+                        ClusterSnapshot.VipPhase.IDLE,
+                        List.of(
+                                Samples.node(0, WatchdogState.JOINING),
+                                Samples.node(1, WatchdogState.LOST)),
+                        Optional.empty(),
+                        false);
+        assertThat(metrics(MetricsFormat.OPEN_METRICS, document(cluster)))
+                .doesNotContain("pgwatchdog_pgpool_up{node=\"1\"");
     }
 
     @Test
