@@ -126,8 +126,7 @@ final class HeartbeatWatch implements Watch {
 
     @Override
     public MonotonicTime deadline() {
-        MonotonicTime due = detector.deadline();
-        return due.isBefore(pausedUntil) ? pausedUntil : due;
+        return detector.deadline().laterOf(pausedUntil);
     }
 
     /// Does not call the detector while nodes must not be judged. The next call is then later than the detector

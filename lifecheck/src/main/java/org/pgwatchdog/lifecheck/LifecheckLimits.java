@@ -80,9 +80,7 @@ public final class LifecheckLimits {
     /// / 2 + 1 s, wd_lifecheck.c `create_conn`), but not longer than the interval or one second, whichever is longer.
     public static Duration queryLimit(Duration interval) {
         Duration nativeLimit = Durations.half(interval).plusSeconds(1);
-        Duration longest =
-                interval.compareTo(Duration.ofSeconds(1)) < 0 ? Duration.ofSeconds(1) : interval;
-        return nativeLimit.compareTo(longest) < 0 ? nativeLimit : longest;
+        return Durations.shorter(nativeLimit, Durations.longer(interval, Duration.ofSeconds(1)));
     }
 
     static void requirePeriod(String name, Duration value) {

@@ -51,8 +51,7 @@ final class SuspicionWatch implements Watch {
 
     @Override
     public MonotonicTime deadline() {
-        MonotonicTime due = detector.deadline();
-        return due.isBefore(pausedUntil) ? pausedUntil : due;
+        return detector.deadline().laterOf(pausedUntil);
     }
 
     /// Suspects no peer while nodes must not be judged. The detector treats that time like a pause of this process.

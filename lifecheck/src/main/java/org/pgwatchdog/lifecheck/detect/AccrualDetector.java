@@ -55,8 +55,7 @@ public final class AccrualDetector {
         this.keepalive = keepalive;
         this.deadtime = deadtime;
         this.half = Durations.half(keepalive);
-        Duration beats = Durations.times(keepalive, CALM_BEATS);
-        this.calm = beats.compareTo(CALM_MIN) > 0 ? beats : CALM_MIN;
+        this.calm = Durations.longer(Durations.times(keepalive, CALM_BEATS), CALM_MIN);
         this.due = now.plus(half);
         peers.forEach(this::add);
     }
@@ -165,7 +164,7 @@ public final class AccrualDetector {
         }
 
         void excuse(MonotonicTime now) {
-            Duration late = now.since(last.isBefore(due) ? due : last);
+            Duration late = now.since(last.laterOf(due));
             if (late.isPositive()) {
                 excused = excused.plus(late);
             }
@@ -197,8 +196,7 @@ public final class AccrualDetector {
         }
 
         private Duration limit(double phi) {
-            Duration usual = rhythm.isKnown() ? rhythm.silence(phi) : deadtime;
-            return usual.compareTo(deadtime) < 0 ? usual : deadtime;
+            return rhythm.isKnown() ? Durations.shorter(rhythm.silence(phi), deadtime) : deadtime;
         }
 
         Suspicion suspicion(NodeId peer, MonotonicTime now) {

@@ -1,6 +1,7 @@
 package org.pgwatchdog.lifecheck.detect;
 
 import java.time.Duration;
+import org.pgwatchdog.core.model.Durations;
 import org.pgwatchdog.core.model.MonotonicTime;
 
 /// Judges one peer without a first heartbeat or answer ([UnheardPeers]). Its silence counts only after a first sign of
@@ -17,14 +18,14 @@ final class Expectation {
     private MonotonicTime lastWord = MonotonicTime.ZERO;
 
     void speak(MonotonicTime at) {
-        lastWord = expected && at.isBefore(lastWord) ? lastWord : at;
+        lastWord = expected ? at.laterOf(lastWord) : at;
         expected = true;
         unanswered = 0;
     }
 
     /// Whether the peer has been silent for at least `limit`.
     boolean isSilent(MonotonicTime now, Duration limit) {
-        Duration least = limit.compareTo(SILENCE_MIN) < 0 ? SILENCE_MIN : limit;
+        Duration least = Durations.longer(limit, SILENCE_MIN);
         return expected && now.since(lastWord).compareTo(least) >= 0;
     }
 

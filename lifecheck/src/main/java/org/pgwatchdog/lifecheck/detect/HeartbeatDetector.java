@@ -73,13 +73,14 @@ public final class HeartbeatDetector implements UnheardPeers {
             Duration keepalive, Duration deadtime, List<NodeId> peers, MonotonicTime now) {
         this.deadtime = deadtime;
         this.patience = deadtime.plus(Durations.part(keepalive, 1, 10));
-        this.beat = shorter(keepalive, Durations.part(deadtime, 1, 4));
-        this.drain = shorter(longer(Durations.part(deadtime, 1, 10), DRAIN_MIN), DRAIN_MAX);
+        this.beat = Durations.shorter(keepalive, Durations.part(deadtime, 1, 4));
+        this.drain =
+                Durations.shorter(
+                        Durations.longer(Durations.part(deadtime, 1, 10), DRAIN_MIN), DRAIN_MAX);
         this.graceMax = Durations.times(keepalive, 2);
-        this.doubtAfter = shorter(Durations.part(keepalive, 3, 2), Durations.half(deadtime));
-        for (NodeId peer : peers) {
-            pulses.put(peer, new Pulse());
-        }
+        this.doubtAfter =
+                Durations.shorter(Durations.part(keepalive, 3, 2), Durations.half(deadtime));
+        peers.forEach(this::add);
         this.lastCheck = now;
         this.holdUntil = now;
     }
@@ -193,7 +194,7 @@ public final class HeartbeatDetector implements UnheardPeers {
         Duration late = now.since(expectedCheck());
         lastCheck = now;
         if (late.compareTo(drain) > 0) {
-            holdUntil = now.plus(shorter(late, graceMax)).plus(drain);
+            holdUntil = now.plus(Durations.shorter(late, graceMax)).plus(drain);
         }
         List<LifecheckVerdict> verdicts = new ArrayList<>();
         pulses.forEach((peer, pulse) -> judge(now, peer, pulse).ifPresent(verdicts::add));
@@ -251,16 +252,7 @@ public final class HeartbeatDetector implements UnheardPeers {
     }
 
     private MonotonicTime deathOf(Pulse pulse) {
-        MonotonicTime death = pulse.lastHeard.plus(patience);
-        return death.isBefore(holdUntil) ? holdUntil : death;
-    }
-
-    private static Duration shorter(Duration one, Duration other) {
-        return one.compareTo(other) <= 0 ? one : other;
-    }
-
-    private static Duration longer(Duration one, Duration other) {
-        return one.compareTo(other) >= 0 ? one : other;
+        return pulse.lastHeard.plus(patience).laterOf(holdUntil);
     }
 
     /// The result for one heartbeat.
@@ -300,7 +292,7 @@ public final class HeartbeatDetector implements UnheardPeers {
         }
 
         void hear(MonotonicTime at) {
-            lastHeard = heard && at.isBefore(lastHeard) ? lastHeard : at;
+            lastHeard = heard ? at.laterOf(lastHeard) : at;
             heard = true;
             heardSinceDeath = true;
         }

@@ -27,9 +27,7 @@ public final class QueryDetector implements UnheardPeers {
     public QueryDetector(int lifePoints, Duration interval, List<NodeId> nodes) {
         this.lifePoints = lifePoints;
         this.deadtime = Durations.times(interval, lifePoints);
-        for (NodeId node : nodes) {
-            lives.put(node, new Life());
-        }
+        nodes.forEach(this::add);
     }
 
     /// Adds a node.
