@@ -9,6 +9,7 @@ import java.lang.foreign.Linker;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.StructLayout;
 import java.time.Duration;
+import java.util.Arrays;
 import org.pgwatchdog.command.CFunction;
 
 /// The functions of the C library that this module calls. 64-bit Linux; thread-safe.
@@ -48,57 +49,48 @@ final class Libc {
 
     static int socket(int domain, int type, int protocol) throws SystemCallException {
         try (Arena arena = Arena.ofConfined()) {
-            MemorySegment state = arena.allocate(CALL_STATE);
-            int fd = (int) SOCKET.call(state, domain, type | SOCK_CLOEXEC, protocol, 0, 0, 0);
-            return (int) checked("socket", fd, state);
+            return call(arena, "socket", SOCKET, domain, type | SOCK_CLOEXEC, protocol);
         }
     }
 
     /// Opens an existing file to read and write.
     static int open(String path) throws SystemCallException {
         try (Arena arena = Arena.ofConfined()) {
-            MemorySegment state = arena.allocate(CALL_STATE);
             MemorySegment name = arena.allocateFrom(path);
-            int fd = (int) OPEN.call(state, name.address(), OPEN_FLAGS, 0, 0, 0, 0);
-            return (int) checked("open " + path, fd, state);
+            return call(arena, "open " + path, OPEN, name.address(), OPEN_FLAGS);
         }
     }
 
     /// @param argument the argument of the request, replaced by the kernel's answer
     static void ioctl(int fd, long request, byte[] argument) throws SystemCallException {
         try (Arena arena = Arena.ofConfined()) {
-            MemorySegment state = arena.allocate(CALL_STATE);
             MemorySegment bytes = arena.allocateFrom(JAVA_BYTE, argument);
-            int result = (int) IOCTL.call(state, fd, request, bytes.address(), 0, 0, 0);
-            checked("ioctl", result, state);
+            call(arena, "ioctl", IOCTL, fd, request, bytes.address());
             MemorySegment.copy(bytes, JAVA_BYTE, 0, argument, 0, argument.length);
         }
     }
 
     static void bind(int fd, byte[] address) throws SystemCallException {
         try (Arena arena = Arena.ofConfined()) {
-            MemorySegment state = arena.allocate(CALL_STATE);
             MemorySegment name = arena.allocateFrom(JAVA_BYTE, address);
-            int result = (int) BIND.call(state, fd, name.address(), address.length, 0, 0, 0);
-            checked("bind", result, state);
+            call(arena, "bind", BIND, fd, name.address(), address.length);
         }
     }
 
     static void send(int fd, byte[] data, byte[] address) throws SystemCallException {
         try (Arena arena = Arena.ofConfined()) {
-            MemorySegment state = arena.allocate(CALL_STATE);
-            MemorySegment bytes = arena.allocateFrom(JAVA_BYTE, data);
-            MemorySegment name = arena.allocateFrom(JAVA_BYTE, address);
-            long sent =
-                    SENDTO.call(
-                            state,
-                            fd,
-                            bytes.address(),
-                            data.length,
-                            MSG_DONTWAIT,
-                            name.address(),
-                            address.length);
-            checked("sendto", sent, state);
+            long bytes = arena.allocateFrom(JAVA_BYTE, data).address();
+            long name = arena.allocateFrom(JAVA_BYTE, address).address();
+            call(
+                    arena,
+                    "sendto",
+                    SENDTO,
+                    fd,
+                    bytes,
+                    data.length,
+                    MSG_DONTWAIT,
+                    name,
+                    address.length);
         }
     }
 
@@ -107,25 +99,22 @@ final class Libc {
     /// @return its length; bytes that do not fit are lost
     static int receive(int fd, byte[] buffer) throws SystemCallException {
         try (Arena arena = Arena.ofConfined()) {
-            MemorySegment state = arena.allocate(CALL_STATE);
             MemorySegment bytes = arena.allocate(buffer.length);
-            long length = RECV.call(state, fd, bytes.address(), buffer.length, MSG_DONTWAIT, 0, 0);
-            checked("recv", length, state);
-            MemorySegment.copy(bytes, JAVA_BYTE, 0, buffer, 0, (int) length);
-            return (int) length;
+            int length =
+                    call(arena, "recv", RECV, fd, bytes.address(), buffer.length, MSG_DONTWAIT);
+            MemorySegment.copy(bytes, JAVA_BYTE, 0, buffer, 0, length);
+            return length;
         }
     }
 
     /// Waits until there is something to receive, or the time is over.
     static boolean readable(int fd, Duration timeout) throws SystemCallException {
         try (Arena arena = Arena.ofConfined()) {
-            MemorySegment state = arena.allocate(CALL_STATE);
             MemorySegment request = arena.allocate(8, 4);
             request.set(JAVA_INT, 0, fd);
             request.set(JAVA_SHORT, 4, POLLIN);
             int millis = Math.clamp(timeout.toMillis(), 0, Integer.MAX_VALUE);
-            int ready = (int) POLL.call(state, request.address(), 1, millis, 0, 0, 0);
-            return checked("poll", ready, state) > 0;
+            return call(arena, "poll", POLL, request.address(), 1, millis) > 0;
         }
     }
 
@@ -136,10 +125,14 @@ final class Libc {
         }
     }
 
-    private static long checked(String call, long result, MemorySegment state)
+    /// Calls a function whose result fits an `int`, and is negative if it has set `errno`.
+    private static int call(Arena arena, String name, CFunction function, long... arguments)
             throws SystemCallException {
+        MemorySegment state = arena.allocate(CALL_STATE);
+        long[] six = Arrays.copyOf(arguments, 6);
+        int result = (int) function.call(state, six[0], six[1], six[2], six[3], six[4], six[5]);
         if (result < 0) {
-            throw new SystemCallException(call, state.get(JAVA_INT, 0));
+            throw new SystemCallException(name, state.get(JAVA_INT, 0));
         }
         return result;
     }
