@@ -48,6 +48,13 @@ public final class InstanceMetadata {
 
     private record Token(String text, long renewAt) {}
 
+    /// A request with its one header.
+    private record Request(String verb, String path, String header, String value) {
+        static Request read(String path, String header, String value) {
+            return new Request("GET", "/latest/meta-data/" + path, header, value);
+        }
+    }
+
     private record Answer(int status, String body) {}
 
     /// @param address [#ADDRESS] or `aws_endpoint_url_imds`
@@ -104,12 +111,7 @@ public final class InstanceMetadata {
     ///
     /// @return [FaultKind#CREDENTIALS] if a token is required
     public ApiResult<String> textWithoutToken(String path, Duration limit) {
-        return answer(
-                "GET",
-                "/latest/meta-data/" + path,
-                "Accept",
-                "*/*",
-                System.nanoTime() + limit.toNanos());
+        return answer(Request.read(path, "Accept", "*/*"), System.nanoTime() + limit.toNanos());
     }
 
     /// The lines of [#text].
@@ -120,13 +122,7 @@ public final class InstanceMetadata {
 
     private ApiResult<String> attempt(String path, long end) {
         return token(path, end)
-                .then(secret ->
-                        answer(
-                                "GET",
-                                "/latest/meta-data/" + path,
-                                "X-aws-ec2-metadata-token",
-                                secret,
-                                end))
+                .then(secret -> answer(Request.read(path, "X-aws-ec2-metadata-token", secret), end))
                 .map(String::strip);
     }
 
@@ -149,12 +145,13 @@ public final class InstanceMetadata {
                 return ApiResult.done(known.get());
             }
             long renewAt = System.nanoTime() + Duration.ofSeconds(TOKEN_SECONDS * 4L / 5).toNanos();
-            return answer(
+            var request =
+                    new Request(
                             "PUT",
                             "/latest/api/token",
                             "X-aws-ec2-metadata-token-ttl-seconds",
-                            Integer.toString(TOKEN_SECONDS),
-                            end)
+                            Integer.toString(TOKEN_SECONDS));
+            return answer(request, end)
                     .map(text -> {
                         token = new Token(text.strip(), renewAt);
                         return text.strip();
@@ -172,34 +169,29 @@ public final class InstanceMetadata {
     }
 
     /// Repeats the request once if the connection breaks, which does no harm. A refused connection is not repeated.
-    private ApiResult<String> answer(
-            String verb, String path, String header, String value, long end) {
-        ApiResult<String> first = interruptibly(verb, path, header, value, end);
+    private ApiResult<String> answer(Request request, long end) {
+        ApiResult<String> first = interruptibly(request, end);
         return first instanceof ApiResult.Failed<String>(ApiFault fault)
                         && fault.code().equals(SocketException.class.getSimpleName())
-                ? interruptibly(verb, path, header, value, end)
+                ? interruptibly(request, end)
                 : first;
     }
 
-    private ApiResult<String> interruptibly(
-            String verb, String path, String header, String value, long end) {
+    private ApiResult<String> interruptibly(Request request, long end) {
         if (Thread.currentThread().isInterrupted()) {
-            return fault(FaultKind.TIMED_OUT, path, "", NO_TIME_LEFT);
+            return fault(FaultKind.TIMED_OUT, request.path(), "", NO_TIME_LEFT);
         }
-        return Task.startOnVirtualThread(
-                        "aws-metadata", () -> answerOnce(verb, path, header, value, end))
-                .join();
+        return Task.startOnVirtualThread("aws-metadata", () -> answerOnce(request, end)).join();
     }
 
-    private ApiResult<String> answerOnce(
-            String verb, String path, String header, String value, long end) {
+    private ApiResult<String> answerOnce(Request request, long end) {
+        String path = request.path();
         long left = Math.min(REQUEST_MAX.toNanos(), end - System.nanoTime());
         if (left <= 0) {
             return fault(FaultKind.TIMED_OUT, path, "", NO_TIME_LEFT);
         }
         try {
-            Answer answer =
-                    exchange(verb, path, header, value, (int) Math.max(1, left / 1_000_000));
+            Answer answer = exchange(request, (int) Math.max(1, left / 1_000_000));
             if (answer.status() != 200) {
                 return fault(
                         ErrorCodes.ofStatus(answer.status()), path, "HTTP " + answer.status(), "");
@@ -211,7 +203,11 @@ public final class InstanceMetadata {
             // An earlier answer is a part of this path.
             return somethingElse(path);
         } catch (SocketTimeoutException e) {
-            return fault(FaultKind.TIMED_OUT, path, "SocketTimeoutException", verb + NOT_ANSWERED);
+            return fault(
+                    FaultKind.TIMED_OUT,
+                    path,
+                    "SocketTimeoutException",
+                    request.verb() + NOT_ANSWERED);
         } catch (IOException e) {
             return fault(
                     FaultKind.UNREACHABLE,
@@ -234,18 +230,18 @@ public final class InstanceMetadata {
                 "the response is not from the metadata service, but perhaps from a proxy");
     }
 
-    private Answer exchange(String verb, String path, String header, String value, int millis)
-            throws IOException {
+    private Answer exchange(Request request, int millis) throws IOException {
         var connection =
-                (HttpURLConnection) URI.create(base + path).toURL().openConnection(Proxy.NO_PROXY);
+                (HttpURLConnection)
+                        URI.create(base + request.path()).toURL().openConnection(Proxy.NO_PROXY);
         connection.setInstanceFollowRedirects(false);
         connection.setUseCaches(false);
         connection.setConnectTimeout(millis);
         connection.setReadTimeout(millis);
-        connection.setRequestMethod(verb);
-        connection.setRequestProperty(header, value);
+        connection.setRequestMethod(request.verb());
+        connection.setRequestProperty(request.header(), request.value());
         connection.setRequestProperty("Connection", "close");
-        if (verb.equals("PUT")) {
+        if (request.verb().equals("PUT")) {
             // In streaming mode, Java would not reconnect if a cached connection was closed.
             connection.setDoOutput(true);
             connection.getOutputStream().close();
