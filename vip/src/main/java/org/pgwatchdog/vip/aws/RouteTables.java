@@ -99,11 +99,11 @@ public record RouteTables(RouteTableSettings settings, InetAddress vip) {
     ///
     /// @param target as [RouteTable.Route#text] writes it
     /// @param who the question to ask, unless the route is a black hole
-    static AwsProblem changed(String table, String target, String who) {
+    static AwsProblem changed(String table, String target, boolean blackhole, String who) {
         return new AwsProblem(
                 Code.CHANGED,
                 "The routing for the VIP in " + table + " was changed: it points to " + target,
-                target.endsWith("(blackhole)")
+                blackhole
                         ? "check that the interface is attached to a running instance"
                         : "find out " + who + ": another cluster with the same VIP, or a script");
     }

@@ -82,7 +82,10 @@ final class RouteWatch {
         String target = route.map(RouteTable.Route::target).orElse("no route at all");
         String instance = route.map(RouteTable.Route::instanceId).orElse("");
         return RouteTables.changed(
-                        table, target + (blackhole ? " (blackhole)" : ""), "what changed it")
+                        table,
+                        target + (blackhole ? " (blackhole)" : ""),
+                        blackhole,
+                        "what changed it")
                 .away(
                         monitor(table),
                         blackhole ? "blackhole " + target : target,

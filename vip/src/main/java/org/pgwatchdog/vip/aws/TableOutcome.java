@@ -9,10 +9,14 @@ import org.pgwatchdog.vip.aws.api.Unit;
 ///
 /// @param state how far it got
 /// @param problem why the route is not set, or has changed since
-/// @param last what was read instead of this node's route
+/// @param last the problem of what was read instead of this node's route
 /// @param foreign whether that leads elsewhere, so that somebody else has set it
 record TableOutcome(
-        String tableId, State state, Optional<AwsProblem> problem, String last, boolean foreign) {
+        String tableId,
+        State state,
+        Optional<AwsProblem> problem,
+        Optional<AwsProblem> last,
+        boolean foreign) {
     enum State {
         /// AWS accepted the change.
         ACCEPTED,
@@ -26,8 +30,12 @@ record TableOutcome(
         REFUSED
     }
 
+    private TableOutcome(String tableId, State state, Optional<AwsProblem> problem) {
+        this(tableId, state, problem, Optional.empty(), false);
+    }
+
     static TableOutcome accepted(String tableId) {
-        return new TableOutcome(tableId, State.ACCEPTED, Optional.empty(), "", false);
+        return new TableOutcome(tableId, State.ACCEPTED, Optional.empty());
     }
 
     /// The result of the call that sets the route.
@@ -38,13 +46,11 @@ record TableOutcome(
                         new TableOutcome(
                                 tableId,
                                 fault.outcomeUnknown() ? State.UNKNOWN : State.REFUSED,
-                                Optional.of(AwsProblem.of(fault)),
-                                "",
-                                false));
+                                Optional.of(AwsProblem.of(fault))));
     }
 
     static TableOutcome refused(String tableId, AwsProblem problem) {
-        return new TableOutcome(tableId, State.REFUSED, Optional.of(problem), "", false);
+        return new TableOutcome(tableId, State.REFUSED, Optional.of(problem));
     }
 
     boolean set() {
@@ -73,16 +79,22 @@ record TableOutcome(
     TableOutcome seen(RouteTable table, String cidr, Place here) {
         Optional<RouteTable.Route> route = table.routeTo(cidr);
         if (route.filter(each -> each.leadsTo(here.interfaceId())).isPresent()) {
-            return new TableOutcome(tableId, State.PROVEN, Optional.empty(), "", false);
+            return new TableOutcome(tableId, State.PROVEN, Optional.empty());
         }
         if (state == State.REFUSED) {
             return this;
         }
+        AwsProblem changed =
+                RouteTables.changed(
+                        tableId,
+                        route.map(RouteTable.Route::text).orElse("no route at all"),
+                        route.filter(RouteTable.Route::blackhole).isPresent(),
+                        "what else sets it");
         return new TableOutcome(
                 tableId,
                 state == State.PROVEN ? State.ACCEPTED : state,
                 problem,
-                route.map(RouteTable.Route::text).orElse("no route at all"),
+                Optional.of(changed),
                 route.filter(each -> each.target().equals(here.interfaceId())).isEmpty());
     }
 
@@ -91,9 +103,8 @@ record TableOutcome(
         if (settled() || last.isEmpty()) {
             return this;
         }
-        AwsProblem changed = RouteTables.changed(tableId, last, "what else sets it");
         return state == State.ACCEPTED && foreign
-                ? new TableOutcome(tableId, State.OVERTURNED, Optional.of(changed), last, true)
-                : refused(tableId, changed);
+                ? new TableOutcome(tableId, State.OVERTURNED, last, last, true)
+                : refused(tableId, last.get());
     }
 }
