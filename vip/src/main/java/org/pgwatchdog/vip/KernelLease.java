@@ -81,22 +81,20 @@ final class KernelLease {
     synchronized void arrived() {
         held = List.of();
         if (on && lengthNanos > 0) {
-            long left = endsNanos - System.nanoTime();
-            limitTo(new VipLease.Remaining(Duration.ofNanos(Math.max(1, left)), grace));
+            limitTo(rest());
         }
     }
 
     /// Moves the address behind the host's own addresses if it comes before them ([OwnAddresses]).
     synchronized void yieldToOwnAddresses() {
         if (on) {
-            boolean limited = lengthNanos > 0;
-            Duration left = Duration.ofNanos(Math.max(1, endsNanos - System.nanoTime()));
-            local.ownAddresses()
-                    .putFirst(
-                            limited
-                                    ? seconds(new VipLease.Remaining(left, grace))
-                                    : RouteNetlink.FOREVER);
+            local.ownAddresses().putFirst(lengthNanos > 0 ? seconds(rest()) : RouteNetlink.FOREVER);
         }
+    }
+
+    private VipLease.Remaining rest() {
+        long left = endsNanos - System.nanoTime();
+        return new VipLease.Remaining(Duration.ofNanos(Math.max(1, left)), grace);
     }
 
     private void limitTo(VipLease.Remaining rest) {
