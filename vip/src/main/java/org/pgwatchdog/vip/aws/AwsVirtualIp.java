@@ -302,28 +302,21 @@ public final class AwsVirtualIp implements VirtualIp {
         if (here.filter(outcome -> !outcome.succeeded()).isPresent()) {
             return here.get();
         }
-        List<String> methods = settings.methods();
         if (remembers && targets.allPointHere()) {
-            return combined(here, methods, led(deadline, mine));
+            return ledByAll(here, deadline, mine);
         }
         return switch (ready(deadline)) {
             case ApiResult.Failed<AwsNode>(var fault) -> {
-                methods.forEach(targets::failed);
+                settings.methods().forEach(targets::failed);
                 yield new VipOutcome.Failed(AwsProblem.of(fault).text());
             }
             case ApiResult.Done<AwsNode>(var node) -> {
                 try (var _ =
                         new ApiReachabilityCheck(node.caller().clients(), patience, outOfReach)) {
-                    yield combined(here, methods, led(deadline, mine));
+                    yield ledByAll(here, deadline, mine);
                 }
             }
         };
-    }
-
-    private List<PartOutcome> led(Deadline deadline, WritePermit mine) {
-        List<String> methods = settings.methods();
-        return Task.each(
-                "aws-part", methods, methods.size(), method -> led(method, deadline, mine));
     }
 
     private PartOutcome led(String method, Deadline deadline, WritePermit mine) {
@@ -368,8 +361,12 @@ public final class AwsVirtualIp implements VirtualIp {
         return outcome;
     }
 
-    private VipOutcome combined(
-            Optional<VipOutcome> here, List<String> methods, List<PartOutcome> outcomes) {
+    /// Applies all methods at once.
+    private VipOutcome ledByAll(Optional<VipOutcome> here, Deadline deadline, WritePermit mine) {
+        List<String> methods = settings.methods();
+        List<PartOutcome> outcomes =
+                Task.each(
+                        "aws-part", methods, methods.size(), method -> led(method, deadline, mine));
         var words = new ArrayList<String>();
         here.ifPresent(outcome -> words.add(outcome.detail()));
         for (int i = 0; i < methods.size(); i++) {

@@ -27,11 +27,7 @@ final class SlowApiPoller {
     }
 
     /// Something under way on a thread of its own.
-    private record Look(CompletableFuture<PartOutcome> found, Task<?> task) {
-        void end() {
-            task.interrupt();
-        }
-    }
+    private record Look(CompletableFuture<PartOutcome> found, Task<?> task) {}
 
     /// Makes AWS lead here. Succeeds as soon as the change has, or a look that an earlier attempt has begun.
     ///
@@ -82,7 +78,7 @@ final class SlowApiPoller {
     private void forget(String method) {
         Look look = looks.remove(method);
         if (look != null) {
-            look.end();
+            look.task().interrupt();
         }
     }
 

@@ -32,21 +32,15 @@ enum ZoneState {
                         .with("zoneId", zone.id())
                         .with("state", state)
                         .with("message", String.join(" ", zone.messages()));
-        List<AwsProblem> problems =
-                switch (this) {
-                    case WELL -> List.of();
-                    case DOUBTFUL, ILL ->
-                            List.of(
-                                    new AwsProblem(
-                                            Code.CHANGED,
-                                            "The availability zone "
-                                                    + zone.name()
-                                                    + " is "
-                                                    + state
-                                                    + said,
-                                            "see the AWS health dashboard; move the leader to another"
-                                                    + " zone until the problem is resolved"));
-                };
-        return new StepReport(List.of(entry), problems, this == DOUBTFUL);
+        if (this == WELL) {
+            return StepReport.done(entry);
+        }
+        var problem =
+                new AwsProblem(
+                        Code.CHANGED,
+                        "The availability zone " + zone.name() + " is " + state + said,
+                        "see the AWS health dashboard; move the leader to another"
+                                + " zone until the problem is resolved");
+        return new StepReport(List.of(entry), List.of(problem), this == DOUBTFUL);
     }
 }

@@ -70,9 +70,12 @@ public final class DriftJudge {
         resetOnTakeover(stand, before);
         var notices = new ArrayList<DriftNotice>();
         var repairs = new ArrayList<MonitorId>();
-        for (MonitorKind kind : kindsOf(sightings)) {
+        for (MonitorKind kind : MonitorKind.values()) {
             List<Sighting> ofKind =
                     sightings.stream().filter(one -> one.monitor().kind() == kind).toList();
+            if (ofKind.isEmpty()) {
+                continue;
+            }
             reportUnchecked(kind, ofKind).ifPresent(notices::add);
             forgetMissing(kind, ofKind);
             for (Sighting one : ofKind) {
@@ -126,12 +129,6 @@ public final class DriftJudge {
 
     private int changedAgainOf(MonitorId id) {
         return Math.min(changedAgain.getOrDefault(id, 0), DriftLimits.CHANGED_AGAIN_MAX);
-    }
-
-    private static Set<MonitorKind> kindsOf(List<Sighting> sightings) {
-        return sightings.stream()
-                .map(one -> one.monitor().kind())
-                .collect(Collectors.toCollection(TreeSet::new));
     }
 
     /// Reports once that a kind cannot be checked, and once that it can be checked again.
