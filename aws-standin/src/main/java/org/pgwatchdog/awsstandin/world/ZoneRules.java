@@ -92,17 +92,13 @@ public final class ZoneRules {
             return;
         }
         switch (edit.action()) {
-            case CREATE -> {
-                if (present != null) {
+            case CREATE, UPSERT -> {
+                if (edit.action() == Action.CREATE && present != null) {
                     errors.add(
                             "Tried to create resource record set "
                                     + wanted.key()
                                     + " but it already exists");
                 }
-                conflict(zone, records, wanted).ifPresent(errors::add);
-                records.put(wanted.key(), wanted);
-            }
-            case UPSERT -> {
                 conflict(zone, records, wanted).ifPresent(errors::add);
                 records.put(wanted.key(), wanted);
             }
