@@ -6,6 +6,7 @@ import java.time.format.DateTimeFormatter;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Locale;
+import java.util.stream.Collectors;
 
 /// An announcement of AWS to an instance that will end, with the path and the format from AWS's user guides. Where
 /// nothing is announced, the service answers 404; for scheduled events with an empty list.
@@ -72,10 +73,9 @@ public sealed interface Announcement {
 
         @Override
         public String text() {
-            return "["
-                    + String.join(
-                            ", ", events.stream().map(Announcement.Scheduled::textOf).toList())
-                    + "]";
+            return events.stream()
+                    .map(Scheduled::textOf)
+                    .collect(Collectors.joining(", ", "[", "]"));
         }
 
         private static String textOf(Event event) {
