@@ -5,6 +5,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.LongConsumer;
 import org.pgwatchdog.core.effect.Effect;
 import org.pgwatchdog.core.event.Event;
 import org.pgwatchdog.core.legacy.LegacyEffect;
@@ -29,18 +30,14 @@ final class LegacyRouter implements CoreLoop.Route<LegacyEvent, LegacyEffect> {
     private final Map<Long, NodeId> asked = new HashMap<>();
 
     /// The drivers for effects that only the legacy core has.
+    ///
+    /// @param vipProbe gets a ticket, checks whether a host answers at the virtual IP, and reports it to the core
     record Drivers(
             LegacyPeers peers,
             LegacyHeartbeats heartbeats,
             Lifecheck lifecheck,
-            VipProbing probing,
+            LongConsumer vipProbe,
             LegacyPool pool) {}
-
-    /// Checks whether a host answers at the virtual IP and reports it to the core.
-    @FunctionalInterface
-    interface VipProbing {
-        void probe(long ticket);
-    }
 
     /// @param shared handles effects that mean the same in both generations
     LegacyRouter(
@@ -87,7 +84,7 @@ final class LegacyRouter implements CoreLoop.Route<LegacyEvent, LegacyEffect> {
                 drivers.heartbeats().forget(id);
                 drivers.lifecheck().forget(id);
             }
-            case LegacyEffect.ProbeVip(var ticket) -> drivers.probing().probe(ticket);
+            case LegacyEffect.ProbeVip(var ticket) -> drivers.vipProbe().accept(ticket);
             case LegacyEffect.CarryOut carryOut -> drivers.pool().carryOut(carryOut);
         }
     }

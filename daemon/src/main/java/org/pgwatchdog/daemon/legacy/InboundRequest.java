@@ -26,7 +26,7 @@ final class InboundRequest extends SimpleChannelInboundHandler<byte[]> {
     static final Duration LINGER = Duration.ofSeconds(2);
 
     private final long exchange;
-    private final Owner owner;
+    private final LegacyListener owner;
     private final long openedNanos = System.nanoTime();
     private long doneNanos;
     private Phase phase = Phase.READING;
@@ -42,16 +42,7 @@ final class InboundRequest extends SimpleChannelInboundHandler<byte[]> {
         DONE
     }
 
-    /// Handles the events of a connection.
-    interface Owner {
-        void opened(InboundRequest request);
-
-        void received(InboundRequest request, byte[] packet);
-
-        void closed(InboundRequest request);
-    }
-
-    InboundRequest(long exchange, Owner owner) {
+    InboundRequest(long exchange, LegacyListener owner) {
         this.exchange = exchange;
         this.owner = owner;
     }

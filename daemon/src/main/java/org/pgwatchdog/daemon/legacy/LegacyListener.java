@@ -21,7 +21,7 @@ import org.pgwatchdog.wire.legacy.LegacyGeneration;
 
 /// Accepts the connections of peers. Each connection carries one request. They are served independently, so that a
 /// silent or slow peer delays no other. Everything except [#bind] runs on the event loop.
-final class LegacyListener implements InboundRequest.Owner {
+final class LegacyListener {
     /// Maximum number of open inbound connections. One more closes the oldest one whose request is incomplete. If there
     /// is none, the new one is refused.
     private static final int CONNECTIONS_MAX = 256;
@@ -96,8 +96,7 @@ final class LegacyListener implements InboundRequest.Owner {
         }
     }
 
-    @Override
-    public void opened(InboundRequest request) {
+    void opened(InboundRequest request) {
         if (open.size() >= CONNECTIONS_MAX) {
             open.values().stream()
                     .filter(one -> one.phase() == InboundRequest.Phase.READING)
@@ -110,8 +109,7 @@ final class LegacyListener implements InboundRequest.Owner {
         }
     }
 
-    @Override
-    public void received(InboundRequest request, byte[] packet) {
+    void received(InboundRequest request, byte[] packet) {
         try {
             gate.judge(
                     request.exchange(),
@@ -127,8 +125,7 @@ final class LegacyListener implements InboundRequest.Owner {
         }
     }
 
-    @Override
-    public void closed(InboundRequest request) {
+    void closed(InboundRequest request) {
         open.remove(request.exchange());
     }
 

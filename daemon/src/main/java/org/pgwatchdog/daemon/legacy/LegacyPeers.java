@@ -30,7 +30,7 @@ import org.slf4j.LoggerFactory;
 ///
 /// One event loop owns all connections and all state. The public methods are thread-safe and only queue work. Nothing
 /// blocks the loop, and no peer can delay another.
-public final class LegacyPeers implements AutoCloseable, OutboundExchange.Owner {
+public final class LegacyPeers implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(LegacyPeers.class);
 
     /// How much longer than `recovery_timeout` a request may wait for the core's answer. Only START_RECOVERY takes that
@@ -130,13 +130,12 @@ public final class LegacyPeers implements AutoCloseable, OutboundExchange.Owner 
     /// The number of connections by direction.
     public record Census(int inbound, int outbound) {}
 
-    @Override
-    public void sent(OutboundExchange exchange) {
+    /// Called when the request is sent.
+    void sent(OutboundExchange exchange) {
         queueOf(exchange.ask().to()).sent(exchange);
     }
 
-    @Override
-    public void ended(OutboundExchange exchange, LegacyEvent outcome) {
+    void ended(OutboundExchange exchange, LegacyEvent outcome) {
         underWay.remove(exchange);
         answers.ifPresentOrElse(gate -> gate.ended(exchange.ask(), outcome), () -> tell(outcome));
         queueOf(exchange.ask().to()).ended(exchange);

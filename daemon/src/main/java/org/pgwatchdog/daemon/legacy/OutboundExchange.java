@@ -25,22 +25,17 @@ final class OutboundExchange extends SimpleChannelInboundHandler<byte[]> {
     private final LegacyEffect.Ask ask;
     private final LegacyPacketCodec codec;
     private final LegacySendTimes times;
-    private final Owner owner;
+    private final LegacyPeers owner;
     private @Nullable Channel channel;
     private @Nullable ScheduledFuture<?> limit;
     private boolean ended;
     private boolean sent;
 
-    /// Receives the progress of the exchange.
-    interface Owner {
-        /// Called when the request is sent.
-        void sent(OutboundExchange exchange);
-
-        void ended(OutboundExchange exchange, LegacyEvent outcome);
-    }
-
     OutboundExchange(
-            LegacyEffect.Ask ask, LegacyPacketCodec codec, LegacySendTimes times, Owner owner) {
+            LegacyEffect.Ask ask,
+            LegacyPacketCodec codec,
+            LegacySendTimes times,
+            LegacyPeers owner) {
         this.ask = ask;
         this.codec = codec;
         this.times = times;
