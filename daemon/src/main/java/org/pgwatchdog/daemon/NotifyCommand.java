@@ -103,7 +103,8 @@ final class NotifyCommand {
     }
 
     private static int tell(
-            Path socket, ControlRequest request, boolean waits, PrintStream out, PrintStream err) {
+            Path socket, ControlRequest request, boolean waits, PrintStream out, PrintStream err)
+            throws IOException {
         try (ControlClient client = ControlClient.ask(socket, request)) {
             if (!waits) {
                 return 0;
@@ -122,9 +123,6 @@ final class NotifyCommand {
                             + ". If this Pgpool-II uses its built-in watchdog again (use_watchdog = on),"
                             + " restore its original failover_command from pgpool.conf.before-pgwatchdog");
             return 3;
-        } catch (IOException failed) {
-            err.println("pgwatchdog notify: " + failed.getMessage());
-            return 1;
         }
     }
 }

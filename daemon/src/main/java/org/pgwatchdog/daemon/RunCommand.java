@@ -1,6 +1,5 @@
 package org.pgwatchdog.daemon;
 
-import java.io.PrintStream;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -68,7 +67,7 @@ final class RunCommand {
             HostNames.forgetFailures();
             OrphanReaper.startIfFirst();
             Thread.ofPlatform().daemon().name("link-ahead").start(SystemCalls::linkAhead);
-            return run(options.get(), System.out, System.err);
+            return run(options.get());
         } catch (IllegalArgumentException usage) {
             System.err.println("pgwatchdog run: " + usage.getMessage() + "; see --help");
             return 2;
@@ -81,27 +80,24 @@ final class RunCommand {
         }
     }
 
-    private static int run(RunOptions options, PrintStream out, PrintStream err)
-            throws StartupFailure, InterruptedException {
+    private static int run(RunOptions options) throws StartupFailure, InterruptedException {
         var fallback = FallbackConfiguration.ofService(options.files(), options.nodeId());
         return switch (WatchdogSettings.load(options.files(), options.nodeId())) {
             case SettingsResult.Invalid(List<ConfProblem> problems) -> {
-                problems.forEach(err::println);
+                problems.forEach(System.err::println);
                 Optional<WatchdogSettings> lastGood =
-                        fallback.flatMap(one -> one.load(err::println));
+                        fallback.flatMap(one -> one.load(System.err::println));
                 yield lastGood.isEmpty()
                         ? 2
                         : runWith(
                                 options,
                                 new SettingsResult.Loaded(lastGood.get(), List.of()),
-                                out,
                                 daemon -> daemon.reportInvalidConfiguration(problems.getFirst()));
             }
             case SettingsResult.Loaded loaded ->
                     runWith(
                             options,
                             loaded,
-                            out,
                             _ ->
                                     fallback.ifPresent(one ->
                                             Task.run("last-good-configuration", one::store)));
@@ -110,10 +106,7 @@ final class RunCommand {
 
     /// @param started gets the daemon when its start is complete
     private static int runWith(
-            RunOptions options,
-            SettingsResult.Loaded loaded,
-            PrintStream out,
-            Consumer<Daemon> started)
+            RunOptions options, SettingsResult.Loaded loaded, Consumer<Daemon> started)
             throws StartupFailure, InterruptedException {
         WatchdogSettings settings = loaded.settings();
         LogSetup.start(
@@ -124,17 +117,14 @@ final class RunCommand {
         loaded.warnings().forEach(one -> log.warn("{}", one));
         OpenCluster.warning(settings).ifPresent(one -> log.warn("{}", one));
         try {
-            return serve(() -> new Daemon(options, settings), settings, out, started);
+            return serve(options, settings, started);
         } finally {
             LogSetup.flush();
         }
     }
 
     private static int serve(
-            StartupRetry.Node node,
-            WatchdogSettings settings,
-            PrintStream out,
-            Consumer<Daemon> started)
+            RunOptions options, WatchdogSettings settings, Consumer<Daemon> started)
             throws StartupFailure, InterruptedException {
         boolean managed = settings.replication().managed();
         if (managed) {
@@ -142,7 +132,7 @@ final class RunCommand {
         }
         try (SystemdNotifier systemd =
                 new SystemdNotifier(System.getenv(), ProcessHandle.current().pid())) {
-            StartupRetry start = new StartupRetry(node, systemd);
+            StartupRetry start = new StartupRetry(options, settings, systemd);
             ProcessSignals.on("TERM", () -> start.stop("SIGTERM"));
             ProcessSignals.on("INT", () -> start.stop("SIGINT"));
             ProcessSignals.on("HUP", start::reload);
@@ -154,8 +144,8 @@ final class RunCommand {
                 return 0;
             }
             Daemon daemon = running.get();
-            out.println("ready");
-            out.flush();
+            System.out.println("ready");
+            System.out.flush();
             daemon.onStop(systemd::stopping);
             if (systemd.isPresent()) {
                 daemon.awaitJoin();

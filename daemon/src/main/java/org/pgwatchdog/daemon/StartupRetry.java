@@ -4,7 +4,9 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import org.pgwatchdog.bridge.conf.WatchdogSettings;
 import org.pgwatchdog.daemon.service.SystemdNotifier;
+import org.pgwatchdog.daemon.wiring.RunOptions;
 import org.pgwatchdog.daemon.wiring.StartupFailure;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -21,20 +23,17 @@ final class StartupRetry {
     /// Interval after which the same reason is logged again.
     private static final Duration REMINDER = Duration.ofMinutes(10);
 
-    private final Node node;
+    private final RunOptions options;
+    private final WatchdogSettings settings;
     private final SystemdNotifier systemd;
     private final CountDownLatch stopped = new CountDownLatch(1);
     private volatile Optional<Daemon> current = Optional.empty();
     private String lastReason = "";
     private long lastTold;
 
-    /// Creates a daemon that has not opened anything yet.
-    interface Node {
-        Daemon create() throws StartupFailure;
-    }
-
-    StartupRetry(Node node, SystemdNotifier systemd) {
-        this.node = node;
+    StartupRetry(RunOptions options, WatchdogSettings settings, SystemdNotifier systemd) {
+        this.options = options;
+        this.settings = settings;
         this.systemd = systemd;
     }
 
@@ -43,7 +42,7 @@ final class StartupRetry {
     /// @throws StartupFailure if the daemon cannot start and retrying is useless or not wanted
     Optional<Daemon> start() throws StartupFailure, InterruptedException {
         while (stopped.getCount() > 0) {
-            Daemon daemon = node.create();
+            Daemon daemon = new Daemon(options, settings);
             current = Optional.of(daemon);
             try {
                 daemon.start();
