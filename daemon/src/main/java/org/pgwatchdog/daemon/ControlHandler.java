@@ -23,6 +23,7 @@ import java.util.function.Supplier;
 import org.pgwatchdog.command.time.Task;
 import org.pgwatchdog.core.event.Event;
 import org.pgwatchdog.core.message.RecoveryPhase;
+import org.pgwatchdog.core.model.Durations;
 import org.pgwatchdog.core.model.NodeId;
 import org.pgwatchdog.daemon.control.ControlAnswer;
 import org.pgwatchdog.daemon.control.ControlLimits;
@@ -248,9 +249,7 @@ final class ControlHandler implements ControlServer.Handler, Driver.Operators {
         Duration limit = patience.plus(OPERATOR_TIMEOUT);
         return throughCore(
                 client -> new Event.RecoveryRequested(client, phase, force, patience),
-                limit.compareTo(ControlLimits.RECOVERY_TIMEOUT) < 0
-                        ? limit
-                        : ControlLimits.RECOVERY_TIMEOUT);
+                Durations.shorter(limit, ControlLimits.RECOVERY_TIMEOUT));
     }
 
     private CompletionStage<ControlAnswer> throughCore(LongFunction<Event> event) {

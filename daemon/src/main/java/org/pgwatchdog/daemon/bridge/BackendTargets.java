@@ -1,7 +1,6 @@
 package org.pgwatchdog.daemon.bridge;
 
 import java.time.Duration;
-import java.util.Collections;
 import java.util.List;
 import org.pgwatchdog.bridge.conf.BridgeSettings;
 import org.pgwatchdog.bridge.conf.TimeoutFactor;
@@ -9,6 +8,7 @@ import org.pgwatchdog.bridge.health.BackendTarget;
 import org.pgwatchdog.bridge.health.HealthCheckTimes;
 import org.pgwatchdog.bridge.health.HealthLimits;
 import org.pgwatchdog.bridge.health.Login;
+import org.pgwatchdog.core.model.Durations;
 import org.pgwatchdog.session.PoolPassword;
 
 /// The configured backends with the logins for checking them.
@@ -49,7 +49,7 @@ public record BackendTargets(List<BackendTarget> targets, Login replication) {
     }
 
     private static Duration longer(Duration timeout, TimeoutFactor factor) {
-        return Collections.min(List.of(factor.applyTo(timeout), HealthLimits.TIME_MAX));
+        return Durations.shorter(factor.applyTo(timeout), HealthLimits.TIME_MAX);
     }
 
     private static BackendTarget targetOf(

@@ -27,6 +27,7 @@ import org.pgwatchdog.core.event.Event;
 import org.pgwatchdog.core.model.BackendState;
 import org.pgwatchdog.core.model.BackendStatuses;
 import org.pgwatchdog.core.model.ClusterSnapshot;
+import org.pgwatchdog.core.model.Durations;
 import org.pgwatchdog.core.model.MonotonicTime;
 import org.pgwatchdog.daemon.loop.CoreAnswers;
 import org.pgwatchdog.daemon.loop.Driver;
@@ -186,9 +187,8 @@ public final class ClientGate implements Driver.Gate, AutoCloseable {
         MonotonicTime deadline = timing.clock().get().plus(door.patience());
         open = false;
         CommandLine command = CommandLine.shell(BEGIN, door.commands().recoveryBegin());
-        Duration limit = door.commands().timeout();
-        CommandOutcome shut =
-                runner.run(command, limit.compareTo(door.patience()) < 0 ? limit : door.patience());
+        Duration limit = Durations.shorter(door.commands().timeout(), door.patience());
+        CommandOutcome shut = runner.run(command, limit);
         if (!shut.succeeded()) {
             return refuse(CommandRunner.describe(command, shut));
         }

@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
 import org.pgwatchdog.command.time.PeriodicWatch;
 import org.pgwatchdog.core.effect.NoticeLevel;
 import org.pgwatchdog.core.model.ClusterSnapshot;
+import org.pgwatchdog.core.model.Durations;
 import org.pgwatchdog.daemon.control.ControlAnswer;
 import org.pgwatchdog.daemon.loop.CoreAnswers;
 import org.pgwatchdog.daemon.status.NoticeLog;
@@ -111,7 +112,7 @@ public final class HostWatch implements AutoCloseable {
     static Duration pause(boolean urgent, int unanswered) {
         Duration pause =
                 (urgent ? HOLDING : USUAL).multipliedBy(1L << Math.min(unanswered, Integer.SIZE));
-        return pause.compareTo(UNANSWERED) < 0 ? pause : UNANSWERED;
+        return Durations.shorter(pause, UNANSWERED);
     }
 
     private Duration now() {
