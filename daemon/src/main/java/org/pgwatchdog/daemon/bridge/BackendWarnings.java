@@ -63,7 +63,7 @@ final class BackendWarnings {
 
     /// Handles a health check that has succeeded.
     void decided(int id) {
-        settle("health check of backend " + id);
+        succeeded("health check of backend " + id);
     }
 
     /// Handles a health check that has failed. The request for a failover reports that.
@@ -95,7 +95,7 @@ final class BackendWarnings {
         var refusal = sighting.problem().filter(failed -> failed.kind() != FailureKind.DOWN);
         if (refusal.isEmpty()) {
             if (sighting.problem().isEmpty()) {
-                settle(subject);
+                succeeded(subject);
             }
             return;
         }
@@ -128,7 +128,7 @@ final class BackendWarnings {
         String subject = "replication to backend " + id;
         if (receives) {
             lateSince.remove(id);
-            settle(subject);
+            settle(subject, subject + " has resumed");
             return;
         }
         long now = nanos.getAsLong();
@@ -148,14 +148,13 @@ final class BackendWarnings {
         }
     }
 
-    private void settle(String subject) {
+    private void succeeded(String check) {
+        settle(check, "the " + check + " succeeds again");
+    }
+
+    private void settle(String subject, String text) {
         if (told.remove(subject) != null) {
-            notices.tell(
-                    CODE,
-                    NoticeLevel.INFO,
-                    subject.startsWith("replication")
-                            ? subject + " has resumed"
-                            : "the " + subject + " succeeds again");
+            notices.tell(CODE, NoticeLevel.INFO, text);
         }
     }
 }
