@@ -12,7 +12,7 @@ import java.util.function.LongSupplier;
 /// It remembers at most [#KEYS_MAX] messages and drops the least recently used first, so that a flood of different
 /// messages costs no memory.
 public final class RepeatLimit {
-    private static final Duration NEVER = Duration.ofNanos(Long.MAX_VALUE);
+    static final Duration NEVER = Duration.ofNanos(Long.MAX_VALUE);
 
     static final int KEYS_MAX = 256;
 
@@ -37,15 +37,11 @@ public final class RepeatLimit {
         this(burst, period, NEVER, System::nanoTime);
     }
 
-    private RepeatLimit(int burst, Duration period, Duration over, LongSupplier nanoTime) {
+    RepeatLimit(int burst, Duration period, Duration over, LongSupplier nanoTime) {
         this.burst = burst;
         this.periodNanos = period.toNanos();
         this.overNanos = over.toNanos();
         this.nanoTime = nanoTime;
-    }
-
-    RepeatLimit(int burst, Duration period, LongSupplier nanoTime) {
-        this(burst, period, NEVER, nanoTime);
     }
 
     /// A limit for messages about lasting problems, which are repeated while the problem lasts. Such a message is
@@ -54,11 +50,7 @@ public final class RepeatLimit {
     /// @param over the time without a repetition after which the problem counts as over, so that the next message is
     /// reported at once
     public static RepeatLimit ofLasting(Duration period, Duration over) {
-        return ofLasting(period, over, System::nanoTime);
-    }
-
-    static RepeatLimit ofLasting(Duration period, Duration over, LongSupplier nanoTime) {
-        return new RepeatLimit(1, period, over, nanoTime);
+        return new RepeatLimit(1, period, over, System::nanoTime);
     }
 
     /// Whether to report this message now.

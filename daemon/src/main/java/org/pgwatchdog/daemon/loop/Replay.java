@@ -5,7 +5,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.pgwatchdog.core.RecordedStep;
@@ -63,11 +62,6 @@ public final class Replay {
     }
 
     /// Replays `steps` on `core`, which must be in the state before the first step.
-    public static <E, F> Outcome of(StepwiseCore<E, F> core, List<RecordedStep<E, F>> steps) {
-        return whole(core, steps, new TreeSet<>()).first();
-    }
-
-    /// The same, with all differences.
     ///
     /// @param unrecorded the components of effects that the recording version did not have, as `Record.component`
     public static <E, F> Whole whole(
@@ -150,7 +144,7 @@ public final class Replay {
                     Stream.of(record.getClass().getRecordComponents())
                             .filter(part -> !NO_DECISIONS.contains(nameOf(part)))
                             .filter(part -> !unrecorded.contains(nameOf(part)))
-                            .map(part -> valueOf(record, part))
+                            .map(part -> FlightFormat.componentOf(record, part))
                             .toList();
             default -> List.of();
         };
@@ -159,13 +153,5 @@ public final class Replay {
     /// The name of a component for [#whole].
     public static String nameOf(RecordComponent component) {
         return component.getDeclaringRecord().getSimpleName() + "." + component.getName();
-    }
-
-    private static Object valueOf(Record record, RecordComponent component) {
-        try {
-            return component.getAccessor().invoke(record);
-        } catch (ReflectiveOperationException impossible) {
-            throw new IllegalStateException(component + " cannot be read", impossible);
-        }
     }
 }

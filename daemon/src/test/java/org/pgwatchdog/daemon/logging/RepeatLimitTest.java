@@ -9,7 +9,8 @@ import org.junit.jupiter.api.Test;
 
 class RepeatLimitTest {
     private final AtomicLong now = new AtomicLong();
-    private final RepeatLimit limit = new RepeatLimit(2, Duration.ofNanos(100), now::get);
+    private final RepeatLimit limit =
+            new RepeatLimit(2, Duration.ofNanos(100), RepeatLimit.NEVER, now::get);
 
     @Test
     void factIsToldUpToTheBurstAndThenHeldBack() {
@@ -33,7 +34,7 @@ class RepeatLimitTest {
     @Test
     void factThatLastsIsToldWhenItBeginsAndRarelyThen() {
         RepeatLimit lasting =
-                RepeatLimit.ofLasting(Duration.ofNanos(100), Duration.ofNanos(20), now::get);
+                new RepeatLimit(1, Duration.ofNanos(100), Duration.ofNanos(20), now::get);
         assertThat(lasting.admit("a")).hasValue(0);
         for (int time = 10; time < 100; time += 10) {
             now.set(time);

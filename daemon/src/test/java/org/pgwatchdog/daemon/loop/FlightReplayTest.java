@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -85,7 +86,7 @@ class FlightReplayTest {
                         first.now(),
                         first.event(),
                         Optional.of(effects.subList(0, effects.size() - 1))));
-        assertThat(Replay.of(ORIGIN.newCore(), fewer))
+        assertThat(Replay.whole(ORIGIN.newCore(), fewer, Set.of()).first())
                 .isEqualTo(
                         new Replay.Differs(
                                 0,

@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -43,7 +44,7 @@ final class ReplayTest {
         List<Life> lives = lives(profile);
         assertThat(lives).hasSizeGreaterThan(2);
         for (Life life : lives) {
-            assertThat(Replay.of(life.core(), life.steps()))
+            assertThat(Replay.whole(life.core(), life.steps(), Set.of()).first())
                     .isEqualTo(
                             new Replay.Same(
                                     life.steps().size(),
@@ -66,7 +67,7 @@ final class ReplayTest {
         int last = effects.size() - 1;
         Effect truth = effects.set(last, new Effect.Halt("never"));
         changed.set(place, new RecordedStep<>(step.now(), step.event(), Optional.of(effects)));
-        assertThat(Replay.of(life.core(), changed))
+        assertThat(Replay.whole(life.core(), changed, Set.of()).first())
                 .isEqualTo(
                         new Replay.Differs(
                                 place,
@@ -91,7 +92,8 @@ final class ReplayTest {
             reworded.add(new RecordedStep<>(step.now(), step.event(), Optional.of(effects)));
         }
         assertThat(notices).isPositive();
-        assertThat(Replay.of(life.core(), reworded)).isInstanceOf(Replay.Same.class);
+        assertThat(Replay.whole(life.core(), reworded, Set.of()).first())
+                .isInstanceOf(Replay.Same.class);
     }
 
     @Test
@@ -99,7 +101,8 @@ final class ReplayTest {
         Life life = lives(Profile.LEASES).getFirst();
         List<RecordedStep<Event, Effect>> without = new ArrayList<>(life.steps());
         without.remove(0);
-        assertThat(Replay.of(life.core(), without)).isInstanceOf(Replay.FailsElse.class);
+        assertThat(Replay.whole(life.core(), without, Set.of()).first())
+                .isInstanceOf(Replay.FailsElse.class);
     }
 
     private static List<Life> lives(Profile profile) {
