@@ -1,7 +1,5 @@
 package org.pgwatchdog.daemon.service;
 
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -9,13 +7,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 
 /// Finds out whether systemd starts a unit at boot. It reads systemd's files, because `systemctl` answers only root on a host
 /// without D-Bus. An instance reads the directories once.
 public final class BootUnits {
-    private static final List<String> DIRECTORIES =
-            List.of("etc/systemd/system", "usr/lib/systemd/system", "lib/systemd/system");
     private static final Pattern GROUP =
             Pattern.compile("(?m)/system\\.slice/(?:\\S*/)?(\\w[\\w:.@-]*\\.service)$");
     private static final Pattern DEBIAN = Pattern.compile("postgresql@([0-9.]+)-(.+)\\.service");
@@ -29,7 +24,9 @@ public final class BootUnits {
     /// @param root the directory of the host's files, `/` for this host
     public BootUnits(Path root) {
         this.root = root;
-        DIRECTORIES.forEach(directory -> entries.addAll(list(root.resolve(directory))));
+        for (String directory : PostgresUnit.DIRECTORIES) {
+            entries.addAll(PostgresUnit.list(root.resolve(directory), "*"));
+        }
     }
 
     /// The system service to which a process belongs; empty if there is none.
@@ -65,7 +62,7 @@ public final class BootUnits {
     }
 
     private boolean isMasked(String unit) {
-        Path file = root.resolve(DIRECTORIES.getFirst()).resolve(unit);
+        Path file = root.resolve(PostgresUnit.DIRECTORIES.getFirst()).resolve(unit);
         return Files.exists(file) && !Files.isRegularFile(file);
     }
 
@@ -98,7 +95,7 @@ public final class BootUnits {
         if (!entry.startsWith(root.resolve("etc")) && !entry.endsWith("pgwatchdog.service")) {
             return false;
         }
-        return (entry.toString().endsWith(".d") ? list(entry) : List.of(entry))
+        return (entry.toString().endsWith(".d") ? PostgresUnit.list(entry, "*") : List.of(entry))
                 .stream()
                         .flatMap(file -> lines(file).stream())
                         .filter(line -> line.contains(unit))
@@ -107,14 +104,6 @@ public final class BootUnits {
                                         "(Wants|Requires|BindsTo)\\s*=(.*\\s)?"
                                                 + Pattern.quote(unit)
                                                 + "(\\s.*)?"));
-    }
-
-    private static List<Path> list(Path directory) {
-        try (Stream<Path> found = Files.list(directory)) {
-            return found.toList();
-        } catch (IOException | UncheckedIOException _) {
-            return List.of();
-        }
     }
 
     private static List<String> lines(Path file) {

@@ -16,7 +16,7 @@ import org.pgwatchdog.database.DebianCluster;
 
 /// Finds the systemd unit that starts the PostgreSQL server of a data directory.
 public final class PostgresUnit {
-    private static final List<String> DIRECTORIES =
+    static final List<String> DIRECTORIES =
             List.of("etc/systemd/system", "usr/lib/systemd/system", "lib/systemd/system");
 
     /// A unit of the system. Users can choose the names of their own units, which are in `user.slice`.
@@ -84,7 +84,7 @@ public final class PostgresUnit {
     /// Those for RHEL have a unit for each version, with the data directory in its environment.
     private Optional<String> ofRedHat() {
         for (String directory : DIRECTORIES) {
-            for (Path unit : list(directory, "postgresql*.service")) {
+            for (Path unit : list(root.resolve(directory), "postgresql*.service")) {
                 if (namesData(directory + "/" + unit.getFileName())) {
                     return Optional.of(unit.getFileName().toString());
                 }
@@ -103,10 +103,9 @@ public final class PostgresUnit {
         return read(file).filter(text -> line.matcher(text).find()).isPresent();
     }
 
-    private List<Path> list(String directory, String glob) {
+    static List<Path> list(Path directory, String glob) {
         List<Path> found = new ArrayList<>();
-        try (DirectoryStream<Path> entries =
-                Files.newDirectoryStream(root.resolve(directory), glob)) {
+        try (DirectoryStream<Path> entries = Files.newDirectoryStream(directory, glob)) {
             entries.forEach(found::add);
         } catch (IOException | DirectoryIteratorException _) {
             return List.of();
