@@ -1,6 +1,5 @@
 package org.pgwatchdog.daemon.legacy;
 
-import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.EventLoop;
 import java.io.IOException;
@@ -59,14 +58,14 @@ final class LegacyListener {
     /// @throws IOException naming the address that cannot be bound
     InetSocketAddress bind(InetSocketAddress address, ProtocolMismatch mismatch)
             throws IOException {
-        ServerBootstrap bootstrap =
-                PeerSockets.listening(
+        Channel bound =
+                PeerSockets.listen(
                         loop,
+                        address,
                         pipeline -> {
                             new InboundRequest(++lastExchange, this).install(pipeline, generation);
                             mismatch.watch(pipeline);
                         });
-        Channel bound = PeerSockets.bind(bootstrap, address);
         listener = bound;
         var _ =
                 loop.scheduleAtFixedRate(

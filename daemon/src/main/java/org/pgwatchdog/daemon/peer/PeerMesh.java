@@ -1,6 +1,5 @@
 package org.pgwatchdog.daemon.peer;
 
-import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.EventLoop;
 import java.io.IOException;
@@ -170,15 +169,15 @@ public final class PeerMesh implements AutoCloseable, Peers, RequestChannel, Pee
     ///
     /// @throws IOException naming the address, if it cannot be bound
     public void listen(InetSocketAddress address) throws IOException {
-        ServerBootstrap bootstrap =
-                PeerSockets.listening(
+        listener =
+                PeerSockets.listen(
                         loop,
+                        address,
                         pipeline -> {
                             handshake.install(
                                     new PeerConnection(LinkSide.INBOUND, null, this), pipeline);
                             security.mismatch().watch(pipeline);
                         });
-        listener = PeerSockets.bind(bootstrap, address);
         var _ =
                 loop.scheduleAtFixedRate(
                         this::sweep, SWEEP.toMillis(), SWEEP.toMillis(), TimeUnit.MILLISECONDS);

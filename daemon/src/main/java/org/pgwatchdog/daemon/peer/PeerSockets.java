@@ -44,18 +44,36 @@ public final class PeerSockets {
 
     private PeerSockets() {}
 
-    /// A listener, still to be bound.
+    /// Opens a listener.
     ///
     /// @param install sets up the pipeline of each accepted connection
-    public static ServerBootstrap listening(EventLoop loop, Consumer<ChannelPipeline> install) {
-        return new ServerBootstrap()
-                .group(loop, loop)
-                .channel(NioServerSocketChannel.class)
-                .option(ChannelOption.SO_BACKLOG, BACKLOG)
-                .option(ChannelOption.SO_REUSEADDR, true)
-                .childOption(ChannelOption.ALLOCATOR, UnpooledByteBufAllocator.DEFAULT)
-                .childOption(ChannelOption.WRITE_BUFFER_WATER_MARK, WATER_MARK)
-                .childHandler(initializer(install));
+    /// @return what accepts connections
+    /// @throws IOException naming the address, if it cannot be bound
+    public static Channel listen(
+            EventLoop loop, InetSocketAddress address, Consumer<ChannelPipeline> install)
+            throws IOException {
+        var binding =
+                new ServerBootstrap()
+                        .group(loop, loop)
+                        .channel(NioServerSocketChannel.class)
+                        .option(ChannelOption.SO_BACKLOG, BACKLOG)
+                        .option(ChannelOption.SO_REUSEADDR, true)
+                        .childOption(ChannelOption.ALLOCATOR, UnpooledByteBufAllocator.DEFAULT)
+                        .childOption(ChannelOption.WRITE_BUFFER_WATER_MARK, WATER_MARK)
+                        .childHandler(initializer(install))
+                        .bind(address)
+                        .awaitUninterruptibly();
+        if (!binding.isSuccess()) {
+            throw new IOException(
+                    "cannot listen on "
+                            + address.getHostString()
+                            + ":"
+                            + address.getPort()
+                            + ": "
+                            + reasonOf(binding.cause()),
+                    binding.cause());
+        }
+        return binding.channel();
     }
 
     /// An outbound connection, still to be connected.
@@ -110,25 +128,5 @@ public final class PeerSockets {
         channel.config()
                 .setOption(
                         NioChannelOption.of(ExtendedSocketOptions.TCP_KEEPCOUNT), KEEPALIVE_PROBES);
-    }
-
-    /// Binds the address.
-    ///
-    /// @return what accepts connections
-    /// @throws IOException naming the address, if it cannot be bound
-    public static Channel bind(ServerBootstrap bootstrap, InetSocketAddress address)
-            throws IOException {
-        var binding = bootstrap.bind(address).awaitUninterruptibly();
-        if (!binding.isSuccess()) {
-            throw new IOException(
-                    "cannot listen on "
-                            + address.getHostString()
-                            + ":"
-                            + address.getPort()
-                            + ": "
-                            + reasonOf(binding.cause()),
-                    binding.cause());
-        }
-        return binding.channel();
     }
 }
