@@ -30,7 +30,6 @@ import org.pgwatchdog.daemon.control.ControlLimits;
 import org.pgwatchdog.daemon.control.ControlRequest;
 import org.pgwatchdog.daemon.control.ControlServer;
 import org.pgwatchdog.daemon.control.HookNotice;
-import org.pgwatchdog.daemon.failover.OrderJson;
 import org.pgwatchdog.daemon.hosts.ClusterHosts;
 import org.pgwatchdog.daemon.loop.Driver;
 import org.pgwatchdog.daemon.members.MemberReply;
@@ -137,7 +136,10 @@ final class ControlHandler implements ControlServer.Handler, Driver.Operators {
             }
             case ControlRequest.Reload _ -> inBackground("reload", services::reload);
             case ControlRequest.Switchover(OptionalInt to) ->
-                    switchover(to.stream().mapToObj(NodeId::of).findFirst(), Optional.empty());
+                    switchover(
+                            to.stream().mapToObj(NodeId::of).findFirst(),
+                            Optional.empty(),
+                            Optional::empty);
             case ControlRequest.Pause(boolean pause) ->
                     throughCore(client -> new Event.PauseRequested(client, pause));
             case ControlRequest.Recovery(var phase, boolean force) ->
@@ -147,8 +149,7 @@ final class ControlHandler implements ControlServer.Handler, Driver.Operators {
             case ControlRequest.BackendErrors _ -> services.backendErrors();
             case ControlRequest.Parameters _ ->
                     CompletableFuture.completedFuture(
-                            ControlAnswer.of(
-                                    JsonParser.parseString(OrderJson.text(services.parameters()))));
+                            ControlAnswer.ofMessage(services.parameters()));
             case ControlRequest.Explain explain ->
                     inBackground("explain", () -> services.explain(explain));
             case ControlRequest.ExplainPrimary _ ->
@@ -163,11 +164,7 @@ final class ControlHandler implements ControlServer.Handler, Driver.Operators {
                     inBackground("configure", () -> services.configure(change));
             case ControlRequest.Membership(MemberRequest change) ->
                     inBackground(
-                            "members",
-                            () ->
-                                    ControlAnswer.of(
-                                            JsonParser.parseString(
-                                                    OrderJson.text(services.members(change)))));
+                            "members", () -> ControlAnswer.ofMessage(services.members(change)));
             case ControlRequest.Dump _ -> inBackground("dump", services::dump);
             case ControlRequest.Notify(HookNotice notice) -> notice(notice);
         };
@@ -178,17 +175,13 @@ final class ControlHandler implements ControlServer.Handler, Driver.Operators {
     /// @param to the successor; empty for the best standby
     /// @param cause the reason for the log and the events
     CompletionStage<ControlAnswer> handOver(Optional<NodeId> to, String cause) {
-        return switchover(to, Optional.of(cause));
+        return switchover(to, Optional.of(cause), Optional::empty);
     }
 
     /// The same with a last check, which runs when the successor has been found fit.
     CompletionStage<ControlAnswer> handOverIf(
             NodeId to, String cause, Supplier<Optional<String>> objection) {
         return switchover(Optional.of(to), Optional.of(cause), objection);
-    }
-
-    private CompletionStage<ControlAnswer> switchover(Optional<NodeId> to, Optional<String> cause) {
-        return switchover(to, cause, Optional::empty);
     }
 
     private CompletionStage<ControlAnswer> switchover(

@@ -1,6 +1,5 @@
 package org.pgwatchdog.daemon.configuration;
 
-import com.google.gson.JsonParser;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Comparator;
@@ -23,7 +22,6 @@ import org.pgwatchdog.core.model.NodeSnapshot;
 import org.pgwatchdog.daemon.control.ControlAnswer;
 import org.pgwatchdog.daemon.control.ControlRequest;
 import org.pgwatchdog.daemon.failover.ManagedReplication;
-import org.pgwatchdog.daemon.failover.OrderJson;
 import org.pgwatchdog.daemon.loop.CoreAnswers;
 import org.pgwatchdog.daemon.peer.PeerRequests;
 import org.pgwatchdog.daemon.status.NoticeLog;
@@ -192,7 +190,7 @@ public final class ClusterConfiguration implements AutoCloseable {
                                 + " on backends "
                                 + result.with(Effect.CHANGED));
             }
-            return ControlAnswer.of(JsonParser.parseString(OrderJson.text(result)));
+            return ControlAnswer.ofMessage(result);
         } catch (IOException refused) {
             return ControlAnswer.failed("nothing was changed: " + refused.getMessage());
         }

@@ -2,6 +2,8 @@ package org.pgwatchdog.daemon.control;
 
 import com.google.gson.JsonElement;
 import com.google.gson.JsonNull;
+import com.google.gson.JsonParser;
+import org.pgwatchdog.daemon.failover.OrderJson;
 import org.pgwatchdog.daemon.json.JsonIn;
 import org.pgwatchdog.daemon.json.JsonOut;
 
@@ -17,6 +19,11 @@ public record ControlAnswer(boolean done, String text, JsonElement data) {
 
     public static ControlAnswer of(JsonElement data) {
         return new ControlAnswer(true, "", data);
+    }
+
+    /// An answer whose data are this message, in the form of [OrderJson].
+    public static ControlAnswer ofMessage(Record message) {
+        return of(JsonParser.parseString(OrderJson.text(message)));
     }
 
     public static ControlAnswer failed(String text) {
