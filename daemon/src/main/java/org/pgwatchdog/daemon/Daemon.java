@@ -236,7 +236,7 @@ public final class Daemon {
                         reports::cluster,
                         reports::status,
                         reports::metrics,
-                        new ExplanationCache(nodeHistory::explain),
+                        new ExplanationCache(nodeHistory.takeoverReport()::explain),
                         nodeHistory.history()::entries,
                         recordAvailability());
         return NodeListeners.of(
@@ -755,12 +755,12 @@ public final class Daemon {
 
         @Override
         public ControlAnswer explain(ControlRequest.Explain request) {
-            return nodeHistory.explain(request);
+            return nodeHistory.takeoverReport().explain(request);
         }
 
         @Override
         public ControlAnswer explainPrimary() {
-            return nodeHistory.explainPrimary();
+            return nodeHistory.takeoverReport().explainPrimary();
         }
 
         @Override

@@ -126,7 +126,7 @@ final class ModernStack implements ProtocolStack {
                 this::offer,
                 parts.onFault(),
                 new OwnMetadata(parts.nodeHistory().clock(), parts.peerReports(), parts.pools()),
-                parts.nodeHistory()::answer);
+                parts.nodeHistory().takeoverReport());
     }
 
     @Override

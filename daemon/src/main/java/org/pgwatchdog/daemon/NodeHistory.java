@@ -12,8 +12,6 @@ import org.pgwatchdog.core.model.NodeAddress;
 import org.pgwatchdog.daemon.availability.AvailabilityRecorder;
 import org.pgwatchdog.daemon.availability.AvailabilityReport;
 import org.pgwatchdog.daemon.availability.ClusterObserver;
-import org.pgwatchdog.daemon.control.ControlAnswer;
-import org.pgwatchdog.daemon.control.ControlRequest;
 import org.pgwatchdog.daemon.explain.BackendErrors;
 import org.pgwatchdog.daemon.explain.PrimaryHistorySync;
 import org.pgwatchdog.daemon.explain.QuestionQueue;
@@ -129,19 +127,9 @@ final class NodeHistory implements AutoCloseable {
         return backendErrors;
     }
 
-    /// Answers a peer's question about this node's history.
-    byte[] answer(byte[] question) {
-        return takeoverReport.answer(question);
-    }
-
-    /// Explains why a takeover happened; blocks until the peers have answered or timed out.
-    ControlAnswer explain(ControlRequest.Explain request) {
-        return takeoverReport.explain(request);
-    }
-
-    /// Explains the latest change of the primary; blocks until the peers have answered or timed out.
-    ControlAnswer explainPrimary() {
-        return takeoverReport.explainPrimary();
+    /// Explains takeovers and changes of the primary, and answers the peers' questions about this node's history.
+    TakeoverReport takeoverReport() {
+        return takeoverReport;
     }
 
     @Override
