@@ -117,13 +117,9 @@ record PcpService(
     }
 
     private String pgRole(int id) {
-        return databases
-                .healthOf(id)
-                .map(health ->
-                        health instanceof BackendHealth.Healthy(_, var role)
-                                ? role.name().toLowerCase(Locale.ROOT)
-                                : UNKNOWN)
-                .orElse(UNKNOWN);
+        return databases.healthOf(id).orElse(null) instanceof BackendHealth.Healthy(_, var role)
+                ? role.name().toLowerCase(Locale.ROOT)
+                : UNKNOWN;
     }
 
     private static BackendState stateOf(Optional<BackendStatuses> book, int id, boolean used) {
