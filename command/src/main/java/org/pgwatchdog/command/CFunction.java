@@ -2,12 +2,14 @@ package org.pgwatchdog.command;
 
 import static java.lang.foreign.ValueLayout.JAVA_LONG;
 
+import java.lang.foreign.Arena;
 import java.lang.foreign.FunctionDescriptor;
 import java.lang.foreign.Linker;
 import java.lang.foreign.MemorySegment;
 import java.lang.invoke.MethodHandle;
+import java.util.Arrays;
 
-/// A function of the C library. 64-bit Linux; thread-safe; a call allocates nothing.
+/// A function of the C library. 64-bit Linux; thread-safe; [#call] allocates nothing.
 public final class CFunction {
     private static final Linker LINKER = Linker.nativeLinker();
 
@@ -46,6 +48,15 @@ public final class CFunction {
                             address, state, first, second, third, fourth, fifth, sixth);
         } catch (Throwable e) {
             throw new AssertionError("a call into the C library failed", e);
+        }
+    }
+
+    /// The same with up to six arguments, for a caller that needs no `errno`.
+    long callIgnoringErrno(long... arguments) {
+        long[] all = Arrays.copyOf(arguments, 6);
+        try (Arena arena = Arena.ofConfined()) {
+            MemorySegment state = arena.allocate(Linker.Option.captureStateLayout());
+            return call(state, all[0], all[1], all[2], all[3], all[4], all[5]);
         }
     }
 

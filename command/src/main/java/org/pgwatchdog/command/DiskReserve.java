@@ -159,8 +159,7 @@ public record DiskReserve(Path directory) {
             long to = arena.allocateFrom(other.toString()).address();
             return renameat2 > 0
                     && CFunction.named("syscall")
-                                    .call(
-                                            arena.allocate(Integer.BYTES, Integer.BYTES),
+                                    .callIgnoringErrno(
                                             renameat2,
                                             AT_FDCWD,
                                             from,

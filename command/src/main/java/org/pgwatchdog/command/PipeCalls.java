@@ -26,37 +26,24 @@ final class PipeCalls {
     ///
     /// @throws IOException naming the call and the reason
     static int[] pipe() throws IOException {
-        int result;
-        int errno;
-        int[] ends;
         try (Arena arena = Arena.ofConfined()) {
             MemorySegment state = arena.allocate(Linker.Option.captureStateLayout());
-            MemorySegment pair = arena.allocate(8, 4);
-            result = (int) PIPE2.call(state, pair.address(), O_CLOEXEC, 0, 0, 0, 0);
-            errno = state.get(JAVA_INT, 0);
-            ends = new int[] {pair.get(JAVA_INT, 0), pair.get(JAVA_INT, 4)};
+            MemorySegment pair = arena.allocate(JAVA_INT, 2);
+            if ((int) PIPE2.call(state, pair.address(), O_CLOEXEC, 0, 0, 0, 0) < 0) {
+                throw new IOException("pipe2: " + name(state.get(JAVA_INT, 0)));
+            }
+            return pair.toArray(JAVA_INT);
         }
-        if (result < 0) {
-            throw new IOException("pipe2: " + name(errno));
-        }
-        return ends;
     }
 
     static void close(int fd) {
-        try (Arena arena = Arena.ofConfined()) {
-            // A failed close cannot be handled; the descriptor is free either way.
-            long ignored =
-                    CLOSE.call(
-                            arena.allocate(Linker.Option.captureStateLayout()), fd, 0, 0, 0, 0, 0);
-        }
+        // A failed close cannot be handled; the descriptor is free either way.
+        long _ = CLOSE.callIgnoringErrno(fd);
     }
 
     /// Takes the exit status of a child that has ended, so that the kernel forgets it. Does not wait for one that lives.
     static void reap(long child) {
-        try (Arena arena = Arena.ofConfined()) {
-            MemorySegment state = arena.allocate(Linker.Option.captureStateLayout());
-            long ignored = WAITPID.call(state, child, 0, WNOHANG, 0, 0, 0);
-        }
+        long _ = WAITPID.callIgnoringErrno(child, 0, WNOHANG);
     }
 
     private static String name(int errno) {

@@ -1,8 +1,6 @@
 package org.pgwatchdog.command;
 
 import java.io.IOException;
-import java.lang.foreign.Arena;
-import java.lang.foreign.Linker;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -61,7 +59,7 @@ public final class ProcessPriority {
             if (!raiseThreads()) {
                 LOG.info(
                         "the priority of this process is left unchanged, so an overloaded host can delay it");
-            } else if (call("getsid", 0, 0, 0, 0) == ProcessHandle.current().pid()) {
+            } else if (call("getsid", 0) == ProcessHandle.current().pid()) {
                 Task.run("autogroup", ProcessPriority::raiseAutogroup);
             }
         } catch (IOException e) {
@@ -105,8 +103,8 @@ public final class ProcessPriority {
     private static boolean raiseThreads() throws IOException {
         Optional<Path> nice = NICE_PROGRAMS.stream().filter(Files::isExecutable).findFirst();
         if (nice.isEmpty()
-                || call("getpriority", PRIO_PROCESS, 0, 0, 0) != 0
-                || call("setpriority", PRIO_PROCESS, 0, NICE, 0) != 0) {
+                || call("getpriority", PRIO_PROCESS, 0) != 0
+                || call("setpriority", PRIO_PROCESS, 0, NICE) != 0) {
             return false;
         }
         commandPrefix = List.of(nice.get().toString(), "-n", Integer.toString(-NICE));
@@ -118,8 +116,7 @@ public final class ProcessPriority {
                                 "setpriority",
                                 PRIO_PROCESS,
                                 Long.parseLong(String.valueOf(thread.getFileName())),
-                                NICE,
-                                0);
+                                NICE);
             }
         }
         return true;
@@ -144,18 +141,7 @@ public final class ProcessPriority {
         }
     }
 
-    private static int call(String function, long first, long second, long third, long fourth) {
-        try (Arena arena = Arena.ofConfined()) {
-            return (int)
-                    CFunction.named(function)
-                            .call(
-                                    arena.allocate(Linker.Option.captureStateLayout()),
-                                    first,
-                                    second,
-                                    third,
-                                    fourth,
-                                    0,
-                                    0);
-        }
+    private static int call(String function, long... arguments) {
+        return (int) CFunction.named(function).callIgnoringErrno(arguments);
     }
 }

@@ -167,7 +167,9 @@ final class ProcessUser {
     private static int require(String function, long... arguments) throws IOException {
         try (Arena arena = Arena.ofConfined()) {
             MemorySegment errno = arena.allocate(JAVA_INT);
-            int result = (int) call(errno, function, arguments);
+            long[] all = Arrays.copyOf(arguments, 3);
+            int result =
+                    (int) CFunction.named(function).call(errno, all[0], all[1], all[2], 0, 0, 0);
             if (result < 0) {
                 String reason = text(call("strerror", errno.get(JAVA_INT, 0)));
                 throw new IOException(function + " failed: " + reason);
@@ -177,13 +179,6 @@ final class ProcessUser {
     }
 
     private static long call(String function, long... arguments) {
-        try (Arena arena = Arena.ofConfined()) {
-            return call(arena.allocate(JAVA_INT), function, arguments);
-        }
-    }
-
-    private static long call(MemorySegment errno, String function, long[] arguments) {
-        long[] all = Arrays.copyOf(arguments, 3);
-        return CFunction.named(function).call(errno, all[0], all[1], all[2], 0, 0, 0);
+        return CFunction.named(function).callIgnoringErrno(arguments);
     }
 }
