@@ -67,12 +67,7 @@ public sealed interface CommandOutcome {
     }
 
     private static boolean isTrace(String line) {
-        String rest = line.stripLeading();
-        int depth = 0;
-        while (depth < rest.length() && rest.charAt(depth) == '+') {
-            depth++;
-        }
-        return depth > 0 && rest.startsWith(" ", depth);
+        return line.stripLeading().matches("(?s)\\++ .*");
     }
 
     /// The lines it printed, for the log; of more than [CommandLimits#LOG_LINES_MAX] only the first and the last.
@@ -92,11 +87,6 @@ public sealed interface CommandOutcome {
     /// A line cut to [CommandLimits#LINE_CHARS_MAX], without control characters.
     static String printable(String line) {
         int end = Math.min(line.length(), CommandLimits.LINE_CHARS_MAX);
-        StringBuilder text = new StringBuilder(end);
-        for (int index = 0; index < end; index++) {
-            char character = line.charAt(index);
-            text.append(Character.isISOControl(character) ? '?' : character);
-        }
-        return text.toString();
+        return line.substring(0, end).replaceAll("\\p{Cc}", "?");
     }
 }

@@ -6,7 +6,6 @@ import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -138,8 +137,7 @@ record ProcessTree(long root, String mark) {
     private static Entry parse(String stat) {
         // The name is in parentheses, and may contain blanks and parentheses itself.
         long pid = Long.parseLong(stat.substring(0, stat.indexOf(' ')));
-        List<String> rest =
-                new ArrayList<>(List.of(stat.substring(stat.lastIndexOf(')') + 2).split(" ")));
+        List<String> rest = List.of(stat.substring(stat.lastIndexOf(')') + 2).split(" "));
         return new Entry(
                 pid,
                 rest.get(0).charAt(0),
