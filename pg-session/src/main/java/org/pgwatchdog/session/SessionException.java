@@ -29,15 +29,6 @@ public final class SessionException extends Exception {
     private SessionException(
             String message,
             String state,
-            boolean timeout,
-            FailureKind kind,
-            @Nullable Throwable cause) {
-        this(message, state, routineOf(cause), timeout, kind, cause);
-    }
-
-    private SessionException(
-            String message,
-            String state,
             String routine,
             boolean timeout,
             FailureKind kind,
@@ -57,7 +48,12 @@ public final class SessionException extends Exception {
     static SessionException of(SQLException cause, FailureKind kind) {
         String state = cause.getSQLState();
         return new SessionException(
-                textOf(cause), state == null ? "" : state, isTimeout(cause), kind, cause);
+                textOf(cause),
+                state == null ? "" : state,
+                routineOf(cause),
+                isTimeout(cause),
+                kind,
+                cause);
     }
 
     /// What the driver's exception shows about a server that had accepted the connection.
@@ -76,7 +72,7 @@ public final class SessionException extends Exception {
         return REJECTED.equals(failure.getSQLState()) ? FailureKind.REFUSES : FailureKind.DOWN;
     }
 
-    private static String routineOf(@Nullable Throwable failure) {
+    private static String routineOf(SQLException failure) {
         ServerErrorMessage error =
                 failure instanceof PSQLException driver ? driver.getServerErrorMessage() : null;
         return error == null ? "" : Objects.requireNonNullElse(error.getRoutine(), "");
@@ -105,11 +101,11 @@ public final class SessionException extends Exception {
 
     /// No server was contacted, for a reason in this process.
     static SessionException notAsked(String message) {
-        return new SessionException(message, "", false, FailureKind.UNSEEN, null);
+        return new SessionException(message, "", "", false, FailureKind.UNSEEN, null);
     }
 
-    static SessionException of(Exception cause, FailureKind kind) {
-        return new SessionException(reasonOf(cause), "", isTimeout(cause), kind, cause);
+    static SessionException of(IOException cause, FailureKind kind) {
+        return new SessionException(reasonOf(cause), "", "", isTimeout(cause), kind, cause);
     }
 
     static SessionException ofServer(String state, String routine, String message) {
@@ -136,7 +132,7 @@ public final class SessionException extends Exception {
 
     /// The time limit was reached. A server that accepts the connection and then is silent is [FailureKind#DOWN].
     static SessionException late(String message, FailureKind kind) {
-        return new SessionException(message, "", true, kind, null);
+        return new SessionException(message, "", "", true, kind, null);
     }
 
     private static boolean isTimeout(Throwable failure) {
