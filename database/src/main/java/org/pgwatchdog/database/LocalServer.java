@@ -25,6 +25,7 @@ import org.pgwatchdog.database.files.StartOverrides;
 import org.pgwatchdog.database.files.StopNote;
 import org.pgwatchdog.database.files.Timeouts;
 import org.pgwatchdog.database.files.Writeback;
+import org.pgwatchdog.database.messages.ProgramFailure;
 import org.pgwatchdog.database.process.Postmaster;
 import org.pgwatchdog.database.process.PrimaryRestart;
 import org.pgwatchdog.database.process.Processes;
@@ -425,7 +426,7 @@ public final class LocalServer implements ServerControl {
                 : log.lastError(logged)
                         .or(() -> new CollectedLog(data).lastError(begun))
                         .or(this::startupError)
-                        .or(() -> Optional.of(PostgresPrograms.complaint(outcome)));
+                        .or(() -> Optional.of(ProgramFailure.reasonOf(outcome)));
     }
 
     /// Removes what only the start needed, whoever has started the server. It must be running.

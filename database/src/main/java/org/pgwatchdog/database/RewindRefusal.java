@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.io.Serial;
 import java.util.regex.Pattern;
 import org.pgwatchdog.command.CommandOutcome;
-import org.pgwatchdog.database.programs.PostgresPrograms;
+import org.pgwatchdog.database.messages.ProgramFailure;
 
 /// A rewind was not begun, so the database is intact.
 public final class RewindRefusal extends IOException {
@@ -58,7 +58,7 @@ public final class RewindRefusal extends IOException {
     /// Only for pgwatchdog's own modules.
     @SuppressWarnings("exports")
     public static RewindRefusal of(CommandOutcome outcome) {
-        String cause = "pg_rewind failed: " + PostgresPrograms.complaint(outcome);
+        String cause = "pg_rewind failed: " + ProgramFailure.reasonOf(outcome);
         String printed = outcome.printed();
         if (printed.contains("wal_log_hints")) {
             return permanent(cause, "set wal_log_hints = on on all servers for future rewinds");

@@ -171,11 +171,6 @@ public final class PostgresPrograms {
         return outcome.printed();
     }
 
-    /// Why a program has failed, in one line.
-    public static String complaint(CommandOutcome outcome) {
-        return ProgramFailure.reasonOf(outcome);
-    }
-
     private CommandLine command(Path program, List<String> arguments) throws IOException {
         return command(Disk.name(program), program, arguments);
     }

@@ -13,6 +13,7 @@ import org.pgwatchdog.database.DataDirectory;
 import org.pgwatchdog.database.RewindRefusal;
 import org.pgwatchdog.database.TimelineHistory;
 import org.pgwatchdog.database.WalPosition;
+import org.pgwatchdog.database.messages.ProgramFailure;
 import org.pgwatchdog.database.programs.ControlData;
 import org.pgwatchdog.database.programs.DetachedProgram;
 import org.pgwatchdog.database.programs.PostgresPrograms;
@@ -71,7 +72,7 @@ public record CrashRecovery(DataDirectory data, DetachedProgram program) {
         if (!outcome.succeeded()) {
             throw RewindRefusal.temporary(
                     "crash recovery in single-user mode failed: "
-                            + PostgresPrograms.complaint(outcome),
+                            + ProgramFailure.reasonOf(outcome),
                     "");
         }
     }

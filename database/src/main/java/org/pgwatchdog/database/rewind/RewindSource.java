@@ -11,6 +11,7 @@ import org.pgwatchdog.command.progress.LongStep;
 import org.pgwatchdog.database.DataDirectory;
 import org.pgwatchdog.database.RewindRefusal;
 import org.pgwatchdog.database.Upstream;
+import org.pgwatchdog.database.messages.ProgramFailure;
 import org.pgwatchdog.database.programs.PostgresPrograms;
 import org.pgwatchdog.database.replacement.FileAccess;
 import org.pgwatchdog.database.replacement.Tablespace;
@@ -58,7 +59,7 @@ public record RewindSource(DataDirectory data, Upstream source) {
         CommandOutcome outcome = ask(table + READ_FILES);
         if (!outcome.succeeded()) {
             throw RewindRefusal.temporary(
-                    "pg_rewind would fail on the primary: " + PostgresPrograms.complaint(outcome),
+                    "pg_rewind would fail on the primary: " + ProgramFailure.reasonOf(outcome),
                     "correct this on the primary's host");
         }
     }

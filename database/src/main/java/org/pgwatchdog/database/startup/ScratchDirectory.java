@@ -18,6 +18,7 @@ import org.pgwatchdog.database.files.AutoConf;
 import org.pgwatchdog.database.files.Disk;
 import org.pgwatchdog.database.files.HostFiles;
 import org.pgwatchdog.database.files.StartOverrides;
+import org.pgwatchdog.database.messages.ProgramFailure;
 import org.pgwatchdog.database.programs.PostgresPrograms;
 import org.pgwatchdog.database.programs.ServerSettings;
 
@@ -150,7 +151,7 @@ public final class ScratchDirectory implements TrialConfiguration {
         List<String> words = Stream.of(mode, options, overrides).flatMap(List::stream).toList();
         CommandOutcome outcome = PostgresPrograms.of(data).attempt("postgres", words, "", LIMIT);
         if (!(outcome instanceof CommandOutcome.Exited)) {
-            throw new IOException("could not run postgres: " + PostgresPrograms.complaint(outcome));
+            throw new IOException("could not run postgres: " + ProgramFailure.reasonOf(outcome));
         }
         return outcome;
     }
