@@ -69,7 +69,7 @@ public record CollectedLog(DataDirectory data) {
                                             .toInstant()
                                             .isAfter(begun.minus(CLOCK_TOLERANCE));
             for (Path file : Disk.list(directory, recent)) {
-                Optional<String> error = lastErrorIn(tail(file));
+                Optional<String> error = lastErrorIn(tail(file, 0, TAIL_BYTES));
                 if (error.isPresent()) {
                     return error;
                 }
@@ -119,11 +119,12 @@ public record CollectedLog(DataDirectory data) {
                 .map(Map.Entry::getKey);
     }
 
-    private static String tail(Path path) throws IOException {
+    /// The end of a log file, but nothing before the offset `from`.
+    static String tail(Path path, long from, int bytesMax) throws IOException {
         try (FileChannel file = FileChannel.open(path)) {
-            file.position(Math.max(0, file.size() - TAIL_BYTES));
+            file.position(Math.max(from, file.size() - bytesMax));
             return new String(
-                    Channels.newInputStream(file).readNBytes(TAIL_BYTES), StandardCharsets.UTF_8);
+                    Channels.newInputStream(file).readNBytes(bytesMax), StandardCharsets.UTF_8);
         }
     }
 }

@@ -1,9 +1,6 @@
 package org.pgwatchdog.database.programs;
 
 import java.io.IOException;
-import java.nio.channels.Channels;
-import java.nio.channels.FileChannel;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
@@ -91,13 +88,8 @@ public final class ServerLog {
     }
 
     private Optional<String> lastError(Path path, long from) {
-        try (FileChannel file = FileChannel.open(path)) {
-            file.position(Math.max(from, file.size() - TAIL_BYTES));
-            return new CollectedLog(data)
-                    .lastErrorIn(
-                            new String(
-                                    Channels.newInputStream(file).readNBytes(TAIL_BYTES),
-                                    StandardCharsets.UTF_8));
+        try {
+            return new CollectedLog(data).lastErrorIn(CollectedLog.tail(path, from, TAIL_BYTES));
         } catch (IOException _) {
             return Optional.empty();
         }
