@@ -27,10 +27,6 @@ public record FileTrees(DataDirectory data, Duration stallLimit) {
         }
     }
 
-    private interface Action {
-        void apply(Path file) throws IOException;
-    }
-
     /// The size of the files, by [MountPoints#device].
     public Map<Object, Long> measure(List<Part> parts) throws IOException {
         Map<Object, Long> sizes = new HashMap<>();
@@ -66,7 +62,8 @@ public record FileTrees(DataDirectory data, Duration stallLimit) {
         return parts.stream().filter(part -> Files.isDirectory(part.directory())).toList();
     }
 
-    private long walk(List<Part> parts, LongStep.Kind kind, Action action) throws IOException {
+    private long walk(List<Part> parts, LongStep.Kind kind, Disk.Visitor action)
+            throws IOException {
         try (LongStep step = LongStep.begin(data.path(), kind, stallLimit)) {
             Walk walk = new Walk(step, action);
             Future<Long> result = Timeouts.begin(() -> walk.through(parts));
@@ -79,14 +76,14 @@ public record FileTrees(DataDirectory data, Duration stallLimit) {
 
     private static final class Walk {
         private final LongStep step;
-        private final Action action;
+        private final Disk.Visitor action;
         private long files;
         private long bytes;
 
         /// A thread that returns from a hanging disk must not delete the files of a later attempt.
         private volatile boolean abandoned;
 
-        Walk(LongStep step, Action action) {
+        Walk(LongStep step, Disk.Visitor action) {
             this.step = step;
             this.action = action;
         }
@@ -113,7 +110,7 @@ public record FileTrees(DataDirectory data, Duration stallLimit) {
                 if (abandoned) {
                     throw new IOException(step.describeStall());
                 }
-                action.apply(file);
+                action.visit(file);
                 bytes += attributes.size();
             } catch (NoSuchFileException _) {
                 // A running server has removed it.

@@ -45,9 +45,8 @@ public final class HostFiles {
 
     /// The entries at the top of a data directory that belong to the host.
     public static List<Path> in(Path directory) throws IOException {
-        return Disk.list(directory).stream()
-                .filter(entry -> !isDatabase(entry) && !StorageLayout.staysOnVolume(entry))
-                .toList();
+        return Disk.list(
+                directory, entry -> !isDatabase(entry) && !StorageLayout.staysOnVolume(entry));
     }
 
     /// Whether an entry at the top of a data directory belongs to the database.
