@@ -28,6 +28,7 @@ import org.pgwatchdog.database.replacement.OldDatabase;
 import org.pgwatchdog.database.replacement.PgBasebackup;
 import org.pgwatchdog.database.replacement.SourceSize;
 import org.pgwatchdog.database.replacement.SwapJournal;
+import org.pgwatchdog.database.wal.WalFiles;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -239,7 +240,7 @@ final class Rebuilder implements ServerRebuild {
                         server,
                         supervision,
                         result.control().systemId(),
-                        StoredWal.read(result, result.control().checkpoint()));
+                        StoredWal.read(new WalFiles(result), result.control().checkpoint()));
         if (data.runs()) {
             server.stop();
         }

@@ -19,10 +19,6 @@ public record StoredWal(WalPosition end, List<WalPosition> history, boolean ofPr
     /// their history leads through the recorded position. A primary has only its own timeline.
     ///
     /// @param recorded the position in `pg_control`
-    static StoredWal read(DataDirectory data, WalPosition recorded) throws IOException {
-        return read(new WalFiles(data), recorded);
-    }
-
     static StoredWal read(WalFiles files, WalPosition recorded) throws IOException {
         DataDirectory data = files.data();
         boolean ofPrimary = StandbyStart.wasPrimary(data);
