@@ -25,7 +25,6 @@ final class LeaseChecker {
     private final boolean sound;
     private final TreeMap<Long, Integer> elected = new TreeMap<>();
     private final long[] lastTerm;
-    private boolean deadCount;
 
     LeaseChecker(SimCluster cluster) {
         ClusterPlan plan = cluster.plan;
@@ -34,11 +33,6 @@ final class LeaseChecker {
         this.sound =
                 plan.leased() && plan.fixedMembership() && majoritiesMeet && !plan.hasNatives();
         this.lastTerm = new long[plan.nodes()];
-    }
-
-    /// Also counts the address on hosts whose process is dead.
-    void countTheDead() {
-        deadCount = true;
     }
 
     void check() {
@@ -91,8 +85,11 @@ final class LeaseChecker {
                 .orElseGet(() -> cluster.leftAddresses.holdsLease(host));
     }
 
+    /// The address on a host whose process is dead counts if no guard drops it.
     private boolean answers(SimHost host) {
-        return (deadCount || host.life().isPresent() || cluster.leftAddresses.isUnguarded(host))
+        return (cluster.guardsDieToo
+                        || host.life().isPresent()
+                        || cluster.leftAddresses.isUnguarded(host))
                 && cluster.segment.holds(host);
     }
 

@@ -35,6 +35,9 @@ final class SimCluster {
     /// The number of voters in a cluster that stores its members; otherwise zero.
     int storedVoters;
 
+    /// Whether whatever kills a process also kills the guard of its address, which then stays until the kernel drops it.
+    boolean guardsDieToo;
+
     final SimulatedCore.Maker coreMaker;
     final VirtualScheduler timeline;
     final Trace trace;
@@ -75,7 +78,6 @@ final class SimCluster {
     private VipConduct vipConduct = VipConduct.PROMPT;
     private boolean restartsByItself;
     private boolean votesWereLost;
-    private boolean guardsDieToo;
 
     SimCluster(
             ClusterPlan plan,
@@ -243,13 +245,6 @@ final class SimCluster {
         } else if (plan.leased() && !plan.isNative(host.id())) {
             guard(host);
         }
-    }
-
-    /// From now on, whatever kills a process also kills the guard of its address, which then stays until the kernel
-    /// drops it.
-    void guardsDieToo() {
-        guardsDieToo = true;
-        leaseChecker.countTheDead();
     }
 
     /// Drops the address after the death of a process, unless a new process has started by then.

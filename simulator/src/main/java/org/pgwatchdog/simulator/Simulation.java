@@ -128,7 +128,7 @@ public final class Simulation {
             cluster.routes.begin();
         }
         if (options.profile() == Profile.LOST_GUARDS) {
-            cluster.guardsDieToo();
+            cluster.guardsDieToo = true;
         }
         if (options.profile().has(Trait.FENCING)) {
             cluster.primaries.begin();

@@ -143,7 +143,7 @@ final class Trace {
         return new SimulationResult(
                 failure.map(Violation::kind).orElse(SimulationResult.Kind.OK),
                 options,
-                failure.map(Violation::text).orElse(""),
+                failure.map(Violation::getMessage).orElse(""),
                 Duration.ofNanos(timeline.now()),
                 steps,
                 longestOverlap.get(),

@@ -9,12 +9,10 @@ final class Violation extends RuntimeException {
     private static final int FRAMES_MAX = 8;
 
     private final SimulationResult.Kind kind;
-    private final String text;
 
     Violation(SimulationResult.Kind kind, String text) {
         super(text);
         this.kind = kind;
-        this.text = text;
     }
 
     static Violation safety(String text) {
@@ -43,9 +41,5 @@ final class Violation extends RuntimeException {
 
     SimulationResult.Kind kind() {
         return kind;
-    }
-
-    String text() {
-        return text;
     }
 }
