@@ -142,7 +142,14 @@ final class HostConfigFiles {
             int priority = prng.between(1, 4);
             if (!forgetful || prng.chance(Ratio.percent(50))) {
                 WatchdogConfig old = files.get(id).config();
-                WatchdogConfig next = edited(old, priority, halfVotes, lease);
+                WatchdogConfig next =
+                        edited(
+                                old,
+                                priority,
+                                halfVotes,
+                                old.membership(),
+                                old.escalationPatience(),
+                                lease);
                 files.set(id, new NodeSettings(next, keepalive, deadtime));
             }
         }
@@ -244,6 +251,8 @@ final class HostConfigFiles {
             WatchdogConfig old,
             int priority,
             boolean halfVotes,
+            WatchdogConfig.Membership membership,
+            Duration patience,
             Optional<WatchdogConfig.Lease> lease) {
         return new WatchdogConfig(
                 old.localId(),
@@ -254,10 +263,10 @@ final class HostConfigFiles {
                 old.nodeName(),
                 old.pgpoolVersion(),
                 halfVotes,
-                old.membership(),
+                membership,
                 old.failover(),
                 old.poolConfig(),
-                old.escalationPatience(),
+                patience,
                 lease);
     }
 
@@ -265,18 +274,11 @@ final class HostConfigFiles {
             NodeSettings old, Duration patience, WatchdogConfig.Membership membership) {
         WatchdogConfig config = old.config();
         WatchdogConfig next =
-                new WatchdogConfig(
-                        config.localId(),
-                        config.nodes(),
+                edited(
+                        config,
                         config.priority(),
-                        config.mayLead(),
-                        config.delegateIp(),
-                        config.nodeName(),
-                        config.pgpoolVersion(),
                         config.halfVotes(),
                         membership,
-                        config.failover(),
-                        config.poolConfig(),
                         patience,
                         config.lease());
         return new NodeSettings(next, old.keepalive(), old.deadtime());
