@@ -30,21 +30,13 @@ final class DatabaseChecker {
     private final TreeMap<String, FailoverOperation> decided = new TreeMap<>();
     private final TreeSet<String> announced = new TreeSet<>();
     private final TreeMap<String, Work> underWay = new TreeMap<>();
-    private final PrimaryWitnesses witnesses;
-    private final CommandChecker commands;
+    final PrimaryWitnesses witnesses;
+    final CommandChecker commands;
 
     DatabaseChecker(SimCluster cluster) {
         this.cluster = cluster;
         this.witnesses = new PrimaryWitnesses(cluster);
         this.commands = new CommandChecker(cluster, witnesses);
-    }
-
-    PrimaryWitnesses witnesses() {
-        return witnesses;
-    }
-
-    CommandChecker commands() {
-        return commands;
     }
 
     private record Request(int host, String what, long at) {}

@@ -148,9 +148,8 @@ final class FailoverCommands {
         boolean done = cluster.databases.primary() != primary && order.resume.isPresent();
         int candidate = needed && !done ? pool.candidate(ids) : SimDatabases.NONE;
         if (candidate != SimDatabases.NONE) {
-            cluster.databaseChecker
-                    .commands()
-                    .begins(life, order.operation, order.resume.orElse(Duration.ZERO));
+            cluster.databaseChecker.commands.begins(
+                    life, order.operation, order.resume.orElse(Duration.ZERO));
             long begun = cluster.timeline.now();
             cluster.timeline.after(
                     effect,
@@ -161,15 +160,15 @@ final class FailoverCommands {
                     });
         }
         cluster.timeline.after(
-                length, () -> cluster.databaseChecker.commands().ended(life, order.operation.id()));
+                length, () -> cluster.databaseChecker.commands.ended(life, order.operation.id()));
         wake(length, () -> end(order));
     }
 
     private void promote(Order order, int candidate, int replaced, long begun) {
         DatabaseEventId id = order.operation.id();
-        boolean promised = cluster.databaseChecker.commands().isPromised(id, begun);
+        boolean promised = cluster.databaseChecker.commands.isPromised(id, begun);
         if (cluster.databases.promote(candidate, replaced, new SimDatabases.Order(id, promised))) {
-            cluster.databaseChecker.commands().promoted(life, id);
+            cluster.databaseChecker.commands.promoted(life, id);
         }
     }
 

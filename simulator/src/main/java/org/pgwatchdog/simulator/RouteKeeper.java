@@ -47,12 +47,8 @@ final class RouteKeeper {
         this.changedAgain = new ArrayList<>(Collections.nCopies(routes.tables(), 0));
     }
 
-    boolean isOn() {
-        return routes.isOn();
-    }
-
     void begin() {
-        if (isOn()) {
+        if (routes.isOn()) {
             lookAfter(now());
         }
     }

@@ -156,7 +156,7 @@ final class SimBridge {
             throw Violation.safety(life.host + " goes from " + role + " to " + now);
         }
         role = now;
-        cluster.databaseChecker.witnesses().leads(life, now == PoolRole.LEADER);
+        cluster.databaseChecker.witnesses.leads(life, now == PoolRole.LEADER);
         if (role == PoolRole.LEADER) {
             known.ifPresent(pool::take);
             report();
@@ -172,7 +172,7 @@ final class SimBridge {
             throw Violation.safety(life.host + " copies a book as " + role);
         }
         pool.take(statuses);
-        cluster.databaseChecker.witnesses().copied(life, statuses);
+        cluster.databaseChecker.witnesses.copied(life, statuses);
         report();
     }
 

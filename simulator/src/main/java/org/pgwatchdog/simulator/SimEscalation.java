@@ -160,7 +160,7 @@ final class SimEscalation {
         }
         boolean succeeds = !prng.chance(how.fails());
         Duration effect = prng.between(how.fastest(), how.slowest());
-        if (succeeds && order.raise() && routes.isOn()) {
+        if (succeeds && order.raise() && cluster.routes.isOn()) {
             timeline.after(effect, () -> lead(order));
             return;
         }
