@@ -33,10 +33,6 @@ public final class Prng {
         if (bound <= 0) {
             throw new IllegalArgumentException("bound " + bound + " is not positive");
         }
-        if (bound == 1) {
-            state += GOLDEN_GAMMA;
-            return 0;
-        }
         long bits = next() >>> 1;
         long result = bits % bound;
         while (bits - result + (bound - 1) < 0) {

@@ -176,12 +176,10 @@ final class SimHeartbeats {
     }
 
     private void wake() {
-        if (life.isCurrent()) {
-            if (life.now().hasReached(detector.deadline())) {
-                judge();
-            }
-            sleep();
+        if (life.now().hasReached(detector.deadline())) {
+            judge();
         }
+        sleep();
     }
 
     private void judge() {
