@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Collectors;
 import org.pgwatchdog.core.model.NodeAddress;
 import org.pgwatchdog.core.model.NodeId;
 import org.pgwatchdog.core.model.PoolConfig;
@@ -207,11 +208,9 @@ record ClusterPlan(
     }
 
     String describe() {
-        StringBuilder text = new StringBuilder();
-        for (WatchdogConfig config : configs) {
-            text.append(config.mayLead() ? " " + config.priority() : " witness");
-        }
-        return text.substring(1);
+        return configs.stream()
+                .map(config -> config.mayLead() ? Integer.toString(config.priority()) : "witness")
+                .collect(Collectors.joining(" "));
     }
 
     private static final WatchdogConfig.Membership FIXED = WatchdogConfig.Membership.FIXED;

@@ -3,6 +3,7 @@ package org.pgwatchdog.simulator;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Collectors;
 
 /// The time within which a cluster must settle after all faults are repaired: the sum of all waits that may be
 /// necessary one after the other in the worst case.
@@ -92,13 +93,8 @@ record StabilisationBound(List<Term> terms) {
 
     @Override
     public String toString() {
-        StringBuilder text = new StringBuilder();
-        for (Term term : terms) {
-            text.append(text.isEmpty() ? "" : " + ")
-                    .append(term.name())
-                    .append(' ')
-                    .append(term.length().toMillis() / 1000.0);
-        }
-        return text.toString();
+        return terms.stream()
+                .map(term -> term.name() + " " + term.length().toMillis() / 1000.0)
+                .collect(Collectors.joining(" + "));
     }
 }
