@@ -146,7 +146,7 @@ public final class PostgresPrograms {
     public CommandOutcome attempt(
             String name, List<String> arguments, String password, Duration limit)
             throws IOException {
-        return attempt(command(binaries.resolve(name), arguments), password, limit);
+        return runner.runQuietly(asOwner(commandLine(name, arguments, password)), limit);
     }
 
     /// The same until the step stalls.
@@ -154,11 +154,6 @@ public final class PostgresPrograms {
             String name, List<String> arguments, String password, LongStep step)
             throws IOException {
         return step.run(asOwner(commandLine(name, arguments, password)));
-    }
-
-    private CommandOutcome attempt(CommandLine command, String password, Duration limit) {
-        return runner.runQuietly(
-                password.isEmpty() ? command : command.with("PGPASSWORD", password), limit);
     }
 
     /// What a program has printed.
@@ -172,11 +167,7 @@ public final class PostgresPrograms {
     }
 
     private CommandLine command(Path program, List<String> arguments) throws IOException {
-        return command(Disk.name(program), program, arguments);
-    }
-
-    private CommandLine command(String name, Path program, List<String> arguments)
-            throws IOException {
+        String name = Disk.name(program);
         return asOwner(new CommandLine(name, program, arguments, environment(name, arguments)));
     }
 
