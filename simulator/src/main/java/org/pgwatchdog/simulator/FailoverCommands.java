@@ -167,7 +167,7 @@ final class FailoverCommands {
     private void promote(Order order, int candidate, int replaced, long begun) {
         DatabaseEventId id = order.operation.id();
         boolean promised = cluster.databaseChecker.commands.isPromised(id, begun);
-        if (cluster.databases.promote(candidate, replaced, new SimDatabases.Order(id, promised))) {
+        if (cluster.databases.promote(candidate, replaced, id, promised)) {
             cluster.databaseChecker.commands.promoted(life, id);
         }
     }

@@ -25,11 +25,6 @@ final class SimDatabases {
         Arrays.fill(alive, true);
     }
 
-    /// The reason for a promotion.
-    ///
-    /// @param promised whether the rules exclude a needless promotion here; see [CommandChecker#isPromised]
-    record Order(DatabaseEventId id, boolean promised) {}
-
     int primary() {
         return primary;
     }
@@ -81,23 +76,24 @@ final class SimDatabases {
     ///
     /// @param candidate the database to promote
     /// @param replaced the primary that the command must replace
-    /// @param order the reason
+    /// @param event the reason
+    /// @param promised whether the rules exclude a needless promotion here; see [CommandChecker#isPromised]
     /// @return whether there is a new primary now
-    boolean promote(int candidate, int replaced, Order order) {
+    boolean promote(int candidate, int replaced, DatabaseEventId event, boolean promised) {
         if (!isAlive(candidate) || candidate == primary) {
             return false;
         }
         boolean needed = primary == replaced || !alive[primary];
-        if (!needed && !order.promised()) {
+        if (!needed && !promised) {
             trace.note("db" + candidate, "not promoted: db" + primary + " is the primary");
             return false;
         }
         if (!needed) {
             throw Violation.safety(
                     "event %s promotes db%d in place of db%d, but db%d is the primary and alive"
-                            .formatted(order.id(), candidate, replaced, primary));
+                            .formatted(event, candidate, replaced, primary));
         }
-        trace.note("db" + candidate, "promoted by event " + order.id());
+        trace.note("db" + candidate, "promoted by event " + event);
         primary = candidate;
         promoted.accept(candidate);
         return true;
