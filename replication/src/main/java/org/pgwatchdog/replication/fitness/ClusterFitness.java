@@ -14,11 +14,6 @@ import org.pgwatchdog.replication.rules.Report;
 ///
 /// A host without findings is fit, even if it could not be checked.
 public record ClusterFitness(Evidence evidence) {
-    /// Whether this node has sent its findings.
-    public boolean isChecked(int node) {
-        return host(node).anyMatch(host -> host.missing().isEmpty());
-    }
-
     /// Assesses a node as the leader for the current primary.
     public Assessment asLeader(int node) {
         return asLeader(node, evidence.view().primary());
@@ -26,7 +21,12 @@ public record ClusterFitness(Evidence evidence) {
 
     /// Assesses a node as the leader while this backend is the primary.
     public Assessment asLeader(int node, int primary) {
-        return asLeader(host(node).flatMap(host -> host.findings().stream()).toList(), primary);
+        return asLeader(
+                evidence.hosts().stream()
+                        .filter(host -> host.node() == node)
+                        .flatMap(host -> host.findings().stream())
+                        .toList(),
+                primary);
     }
 
     /// The same for the findings of one node.
@@ -102,10 +102,6 @@ public record ClusterFitness(Evidence evidence) {
         return evidence.hosts().stream()
                 .filter(host -> !host.backends().contains(evidence.view().primary()))
                 .toList();
-    }
-
-    private Stream<Host> host(int node) {
-        return evidence.hosts().stream().filter(host -> host.node() == node);
     }
 
     /// The findings of this host that concern the backend.
