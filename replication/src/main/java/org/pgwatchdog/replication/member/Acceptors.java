@@ -31,10 +31,15 @@ public record Acceptors(SortedMap<Integer, RecordMember> byId, Members installed
         return byId.size();
     }
 
+    /// Whether the record stores the members, according to this node or to any of these copies.
+    boolean areStored(Map<Integer, FullCopy> answers) {
+        return installed.isStored()
+                || answers.values().stream().anyMatch(one -> one.record().members().isStored());
+    }
+
     /// The latest of these copies; empty if they are too few to exclude that a later one has taken effect.
     Optional<FullCopy> latest(Map<Integer, FullCopy> answers) {
-        if (!installed.isStored()
-                && answers.values().stream().noneMatch(one -> one.record().members().isStored())) {
+        if (!areStored(answers)) {
             return FullCopy.latest(answers.values(), size());
         }
         List<FullCopy> copies = answers.values().stream().filter(this::isTrusted).toList();

@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -71,15 +70,6 @@ public final class RecordStore {
     private WalBound newerBound = WalBound.NONE;
     private TimeLimit untilSample = new TimeLimit(Duration.ZERO);
 
-    public RecordStore(
-            Supplier<List<RecordMember>> membership,
-            Supplier<FullCopy> localCopy,
-            SynchronousMode mode) {
-        this(() -> Acceptors.configured(membership.get()), localCopy, mode, _ -> {});
-    }
-
-    /// A store whose members can change.
-    ///
     /// @param onStored gets the members of each version that this store has written, which have therefore taken effect
     public RecordStore(
             Supplier<Acceptors> membership,
@@ -148,15 +138,12 @@ public final class RecordStore {
         Map<Integer, FullCopy> answers = collect(replies, some -> members.latest(some).isPresent());
         Optional<FullCopy> latest = members.latest(answers);
         if (latest.isEmpty()) {
-            boolean hasMembers =
-                    members.installed().isStored()
-                            || answers.values().stream()
-                                    .anyMatch(one -> one.record().members().isStored());
             ClusterRecord assumed =
                     RecordCopy.assumed(
                             answers.values().stream().map(FullCopy::base).toList(), members.size());
             return Optional.of(FullRecord.of(assumed))
-                    .filter(_ -> !hasMembers && members.isQuorum(answers, Members.NONE));
+                    .filter(_ ->
+                            !members.areStored(answers) && members.isQuorum(answers, Members.NONE));
         }
         learned.accumulateAndGet(latest.get(), RecordStore::later);
         repair(members, replies, latest.get());

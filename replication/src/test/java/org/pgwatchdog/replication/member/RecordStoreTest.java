@@ -136,9 +136,10 @@ class RecordStoreTest {
 
     private RecordStore store(int id) {
         return new RecordStore(
-                () -> IntStream.range(0, 3).mapToObj(this::member).toList(),
+                () -> Acceptors.configured(IntStream.range(0, 3).mapToObj(this::member).toList()),
                 () -> copies.getOrDefault(id, FullCopy.BLANK),
-                SynchronousMode.ON);
+                SynchronousMode.ON,
+                _ -> {});
     }
 
     private RecordMember member(int id) {
