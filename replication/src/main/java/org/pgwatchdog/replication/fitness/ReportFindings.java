@@ -22,24 +22,17 @@ public final class ReportFindings {
             return List.of();
         }
         List<HostFinding> found = new ArrayList<>();
-        Trouble trouble = report.trouble();
-        if (trouble.code() == Code.DISK_FULL) {
-            found.add(
-                    FindingKind.VOLUME_FULL.onBackend(
-                            report.backend(), trouble.cause(), trouble.remedy()));
+        if (report.trouble().code() == Code.DISK_FULL) {
+            found.add(finding(FindingKind.VOLUME_FULL, report, report.trouble()));
         }
         report.details()
                 .warning(Code.CONFIGURATION_ERROR)
                 .filter(_ -> report.has(Flag.RELOAD_FAILS))
-                .map(error ->
-                        FindingKind.IGNORES_RELOADS.onBackend(
-                                report.backend(), error.cause(), error.remedy()))
+                .map(error -> finding(FindingKind.IGNORES_RELOADS, report, error))
                 .ifPresent(found::add);
         report.details()
                 .warning(Code.WAL_DAMAGED)
-                .map(damage ->
-                        FindingKind.WAL_DAMAGED.onBackend(
-                                report.backend(), damage.cause(), damage.remedy()))
+                .map(damage -> finding(FindingKind.WAL_DAMAGED, report, damage))
                 .ifPresent(found::add);
         if (report.has(Flag.RECOVERY_TARGET)) {
             Trouble target =
@@ -50,11 +43,13 @@ public final class ReportFindings {
                                             Code.RECOVERY_TARGET,
                                             "the server still runs with a recovery target that its configuration no longer has",
                                             "restart it"));
-            found.add(
-                    FindingKind.RECOVERY_TARGET.onBackend(
-                            report.backend(), target.cause(), target.remedy()));
+            found.add(finding(FindingKind.RECOVERY_TARGET, report, target));
         }
         return found;
+    }
+
+    private static HostFinding finding(FindingKind kind, Report report, Trouble trouble) {
+        return kind.onBackend(report.backend(), trouble.cause(), trouble.remedy());
     }
 
     /// The differences in the parameters on which replication depends.

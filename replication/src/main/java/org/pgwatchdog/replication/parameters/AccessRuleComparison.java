@@ -20,24 +20,14 @@ import org.pgwatchdog.replication.rules.HostFinding;
 public record AccessRuleComparison(String user, Set<InetAddress> hosts, HostWording host) {
     public List<HostFinding> between(ServerProfile primary, ServerProfile local) {
         if (primary.accessRules().isEmpty()) {
-            return List.of(
-                    FindingKind.INCONCLUSIVE
-                            .onHost(
-                                    "pg_hba.conf was not compared, because the role "
-                                            + user
-                                            + " may not read the primary's rules",
-                                    "compare the files yourself, or see \"What the comparison reads\" in docs/start/existing-server.md")
-                            .about(ConfigurationCopy.HBA));
+            return notCompared(
+                    "the role " + user + " may not read the primary's rules",
+                    "compare the files yourself, or see \"What the comparison reads\" in docs/start/existing-server.md");
         }
         if (local.accessRules().isEmpty()) {
-            return List.of(
-                    FindingKind.INCONCLUSIVE
-                            .onHost(
-                                    "pg_hba.conf was not compared, because the rules of "
-                                            + host.inCause()
-                                            + " could not be read",
-                                    "compare the files yourself")
-                            .about(ConfigurationCopy.HBA));
+            return notCompared(
+                    "the rules of " + host.inCause() + " could not be read",
+                    "compare the files yourself");
         }
         return between(
                 ConfigurationCopy.HBA,
@@ -58,33 +48,38 @@ public record AccessRuleComparison(String user, Set<InetAddress> hosts, HostWord
         List<HostFinding> found = new ArrayList<>();
         for (String line : theirs.stream().filter(one -> !ours.contains(one)).toList()) {
             found.add(
-                    FindingKind.HOST_DIFFERS
-                            .onHost(
-                                    file + " lacks the primary's rule \"" + line + "\"",
-                                    "add it to " + path + " at the same position" + reload)
-                            .about(name));
+                    difference(
+                            name,
+                            file + " lacks the primary's rule \"" + line + "\"",
+                            "add it to " + path + " at the same position" + reload));
         }
         for (String line : ours.stream().filter(one -> !theirs.contains(one)).toList()) {
             found.add(
-                    FindingKind.HOST_DIFFERS
-                            .onHost(
-                                    file
-                                            + " has the rule \""
-                                            + line
-                                            + "\", which the primary lacks",
-                                    "remove it from " + path + " or add it on the primary" + reload)
-                            .about(name));
+                    difference(
+                            name,
+                            file + " has the rule \"" + line + "\", which the primary lacks",
+                            "remove it from " + path + " or add it on the primary" + reload));
         }
         if (found.isEmpty() && !ours.equals(theirs) && name.equals(ConfigurationCopy.HBA)) {
             found.add(
-                    FindingKind.HOST_DIFFERS
-                            .onHost(
-                                    file
-                                            + " has the primary's rules in a different order, and the first matching rule applies",
-                                    "use the primary's order in " + path + reload)
-                            .about(name));
+                    difference(
+                            name,
+                            file
+                                    + " has the primary's rules in a different order, and the first matching rule applies",
+                            "use the primary's order in " + path + reload));
         }
         return found;
+    }
+
+    private static List<HostFinding> notCompared(String reason, String remedy) {
+        return List.of(
+                FindingKind.INCONCLUSIVE
+                        .onHost("pg_hba.conf was not compared, because " + reason, remedy)
+                        .about(ConfigurationCopy.HBA));
+    }
+
+    private static HostFinding difference(String name, String cause, String remedy) {
+        return FindingKind.HOST_DIFFERS.onHost(cause, remedy).about(name);
     }
 
     private List<String> lines(List<HbaRule> rules) {

@@ -58,7 +58,9 @@ public record SettingComparison(
         List<HostFinding> found = new ArrayList<>();
         primary.settings()
                 .forEach((name, theirs) ->
-                        (isCopied(name) ? ofCopied(name, theirs) : compare(name, theirs))
+                        (isCopied(name)
+                                        ? ofCopied(name, theirs)
+                                        : compare(name, theirs).map(one -> one.about(name)))
                                 .ifPresent(found::add));
         return found;
     }
@@ -104,12 +106,10 @@ public record SettingComparison(
         String text = planned.getOrDefault(name, ours.text());
         if (isLimit && Long.parseLong(value) < Long.parseLong(theirs.value())) {
             return Optional.of(
-                    FindingKind.STANDBY_WOULD_FAIL
-                            .onHost(
-                                    "%s is %s on %s and %s on the primary, but a standby needs at least the primary's value"
-                                            .formatted(name, text, host.inCause(), theirs.text()),
-                                    assign(name, theirs))
-                            .about(name));
+                    FindingKind.STANDBY_WOULD_FAIL.onHost(
+                            "%s is %s on %s and %s on the primary, but a standby needs at least the primary's value"
+                                    .formatted(name, text, host.inCause(), theirs.text()),
+                            assign(name, theirs)));
         }
         if (awaitsCopy() && ours.origin() == Origin.ALTER_SYSTEM) {
             return Optional.of(
@@ -122,8 +122,7 @@ public record SettingComparison(
                                             + host.inCause()
                                             + ", but the base backup replaces postgresql.auto.conf",
                                     "move the parameter to %s, run ALTER SYSTEM RESET %s, and reload PostgreSQL"
-                                            .formatted(local.value("config_file"), name))
-                            .about(name));
+                                            .formatted(local.value("config_file"), name)));
         }
         // A default can depend on the host or on another parameter. A pending change is reported
         // by the server's own node.
@@ -139,36 +138,25 @@ public record SettingComparison(
             return Optional.of(ofConfidential(name, theirs, ours));
         }
         return Optional.of(
-                FindingKind.SETTINGS_DIFFER
-                        .onHost(
-                                "%s is '%s' on %s and '%s' on the primary"
-                                        .formatted(name, text, host.inCause(), theirs.text()),
-                                assign(name, theirs))
-                        .about(name));
+                FindingKind.SETTINGS_DIFFER.onHost(
+                        "%s is '%s' on %s and '%s' on the primary"
+                                .formatted(name, text, host.inCause(), theirs.text()),
+                        assign(name, theirs)));
     }
 
     private HostFinding ofConfidential(String name, Setting theirs, Setting ours) {
         if (theirs.value().isEmpty() == ours.value().isEmpty()) {
-            return FindingKind.SETTINGS_DIFFER
-                    .onHost(
-                            name
-                                    + " has another value on "
-                                    + host.inCause()
-                                    + " than on the primary",
-                            "use the same value on both hosts, or add the name to "
-                                    + ConfigurationCopy.INTENDED)
-                    .about(name);
+            return FindingKind.SETTINGS_DIFFER.onHost(
+                    name + " has another value on " + host.inCause() + " than on the primary",
+                    "use the same value on both hosts, or add the name to "
+                            + ConfigurationCopy.INTENDED);
         }
-        return FindingKind.SETTINGS_DIFFER
-                .onHost(
-                        name
-                                + (ours.value().isEmpty()
-                                        ? " is set on the primary, but not on " + host.inCause()
-                                        : " is set on "
-                                                + host.inCause()
-                                                + ", but not on the primary"),
-                        "set it on both hosts or on neither, and " + activation(theirs))
-                .about(name);
+        return FindingKind.SETTINGS_DIFFER.onHost(
+                name
+                        + (ours.value().isEmpty()
+                                ? " is set on the primary, but not on " + host.inCause()
+                                : " is set on " + host.inCause() + ", but not on the primary"),
+                "set it on both hosts or on neither, and " + activation(theirs));
     }
 
     private String assign(String name, Setting theirs) {
