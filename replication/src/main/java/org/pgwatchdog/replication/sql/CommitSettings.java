@@ -125,7 +125,7 @@ final class CommitSettings {
         List<String> session = sql.ask(OF_SESSION).getFirst();
         boolean isOverridden = session.get(1).equals("t");
         List<Setting> settings = new ArrayList<>();
-        settings.add(Setting.ofServer(isOverridden ? value(OF_FILES) : session.get(0)));
+        settings.add(Setting.ofServer(isOverridden ? sql.askValue(OF_FILES) : session.get(0)));
         sql.ask(OF_CATALOG).forEach(row -> settings.add(Setting.ofCatalog(row)));
 
         List<Setting> gone =
@@ -141,7 +141,7 @@ final class CommitSettings {
                             .distinct()
                             .limit(REMOVED_MAX)
                             .toList();
-            removed = new Removed(all, value("SELECT now()"), -1);
+            removed = new Removed(all, sql.askValue("SELECT now()"), -1);
         }
         return new State(fingerprint, settings, session.get(2).equals("on"), removed);
     }
@@ -160,7 +160,7 @@ final class CommitSettings {
             if (!scopes.isEmpty() && hasSessions(scopes, removed.at())) {
                 return removed;
             }
-            end = Long.parseLong(value(END_OF_WAL));
+            end = Long.parseLong(sql.askValue(END_OF_WAL));
         }
         return isReplicated(end) ? null : new Removed(removed.settings(), removed.at(), end);
     }
@@ -173,7 +173,7 @@ final class CommitSettings {
                     AND database::oid IN (0, datid) AND role::oid IN (0, usesysid))\
                 """
                         .formatted(scopes, Sql.literal(begunBefore));
-        return value(query).equals("t");
+        return sql.askValue(query).equals("t");
     }
 
     private boolean isReplicated(long end) throws SessionException {
@@ -184,11 +184,7 @@ final class CommitSettings {
                   OR EXISTS (SELECT FROM pg_stat_replication WHERE sync_priority > 0 AND flush_lsn - '0/0' >= %s)\
                 """
                         .formatted(inPage <= PAGE_HEADER_BYTES_MAX ? end - inPage : end);
-        return value(query).equals("t");
-    }
-
-    private String value(String query) throws SessionException {
-        return sql.ask(query).getFirst().getFirst();
+        return sql.askValue(query).equals("t");
     }
 
     /// Whether any session waits for the synchronous standbys by default.

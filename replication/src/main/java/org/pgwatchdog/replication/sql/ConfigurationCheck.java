@@ -104,14 +104,7 @@ public final class ConfigurationCheck {
 
     /// On a host without pgwatchdog, `replication_user` may lack the privilege.
     private List<List<String>> askIfPermitted(String query) throws SessionException {
-        try {
-            return sql.ask(query);
-        } catch (SessionException e) {
-            if (e.isStatementError()) {
-                return List.of();
-            }
-            throw e;
-        }
+        return sql.tryAsk(query).orElse(List.of());
     }
 
     /// A change that waits for a restart is listed as an error, too.

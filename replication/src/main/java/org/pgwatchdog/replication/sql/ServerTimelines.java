@@ -2,6 +2,7 @@ package org.pgwatchdog.replication.sql;
 
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import org.pgwatchdog.database.TimelineHistory;
 import org.pgwatchdog.database.WalPosition;
@@ -33,20 +34,11 @@ public final class ServerTimelines {
             return known;
         }
         String file = Sql.literal(TimelineHistory.file(timeline));
-        try {
-            String text =
-                    sql.ask("SELECT encode(pg_read_binary_file(" + file + "), 'escape')")
-                            .getFirst()
-                            .getFirst();
-            List<WalPosition> history = TimelineHistory.parse(text);
-            histories.put(timeline, history);
-            return history;
-        } catch (SessionException e) {
-            if (e.isStatementError()) {
-                return List.of();
-            }
-            throw e;
-        }
+        Optional<List<WalPosition>> history =
+                sql.tryAsk("SELECT encode(pg_read_binary_file(" + file + "), 'escape')")
+                        .map(rows -> TimelineHistory.parse(rows.getFirst().getFirst()));
+        history.ifPresent(found -> histories.put(timeline, found));
+        return history.orElse(List.of());
     }
 
     /// The timeline of a standby that is not streaming. The name of a segment alone proves nothing, because an archive can

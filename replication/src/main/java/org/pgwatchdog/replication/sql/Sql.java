@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -76,6 +77,23 @@ public final class Sql implements AutoCloseable {
     /// Sends a query that takes no time.
     public List<List<String>> ask(String query) throws SessionException {
         return ask(query, QUICK, PATIENCE);
+    }
+
+    /// Sends such a query, and returns the first column of its first row.
+    String askValue(String query) throws SessionException {
+        return ask(query).getFirst().getFirst();
+    }
+
+    /// Sends such a query; empty if the server refuses the statement, as it does if the user lacks a privilege.
+    Optional<List<List<String>>> tryAsk(String query) throws SessionException {
+        try {
+            return Optional.of(ask(query));
+        } catch (SessionException e) {
+            if (e.isStatementError()) {
+                return Optional.empty();
+            }
+            throw e;
+        }
     }
 
     /// Sends a query that may hang by itself. The session is ended after the limit, so that other queries can continue.

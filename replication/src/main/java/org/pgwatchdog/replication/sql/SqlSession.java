@@ -158,12 +158,12 @@ public final class SqlSession implements ServerSession {
 
     @Override
     public String setting(String name) throws SessionException {
-        return sql.ask("SELECT current_setting(" + Sql.literal(name) + ")").getFirst().getFirst();
+        return sql.askValue("SELECT current_setting(" + Sql.literal(name) + ")");
     }
 
     @Override
     public boolean isPrimary() throws SessionException {
-        return status.isPrimary();
+        return sql.askValue("SELECT NOT pg_is_in_recovery()").equals("t");
     }
 
     @Override
@@ -173,7 +173,9 @@ public final class SqlSession implements ServerSession {
 
     @Override
     public boolean delaysReplay() throws SessionException {
-        return status.delaysReplay();
+        return sql.askValue(
+                        "SELECT EXISTS (SELECT FROM pg_stat_activity WHERE wait_event = 'RecoveryApplyDelay')")
+                .equals("t");
     }
 
     @Override

@@ -405,25 +405,12 @@ public final class StatusQueries {
     /// Whether a standby has replayed its WAL up to this LSN, and every later record that it can replay. A startup process that waits
     /// for WAL proves nothing by itself, because it also does so at a damaged record.
     boolean hasReplayed(long lsn) throws SessionException {
-        return isTrue(
+        String query =
                 "SELECT replayed - '0/0' >= "
                         + lsn
                         + " AND (replayed >= coalesce(pg_last_wal_receive_lsn(), replayed) OR "
                         + WAITS
-                        + ") FROM pg_last_wal_replay_lsn() replayed");
-    }
-
-    /// Whether a standby is waiting for its `recovery_min_apply_delay`, which a promotion ends.
-    boolean delaysReplay() throws SessionException {
-        return isTrue(
-                "SELECT EXISTS (SELECT FROM pg_stat_activity WHERE wait_event = 'RecoveryApplyDelay')");
-    }
-
-    boolean isPrimary() throws SessionException {
-        return isTrue("SELECT NOT pg_is_in_recovery()");
-    }
-
-    private boolean isTrue(String query) throws SessionException {
-        return sql.ask(query).getFirst().getFirst().equals("t");
+                        + ") FROM pg_last_wal_replay_lsn() replayed";
+        return sql.askValue(query).equals("t");
     }
 }

@@ -1,6 +1,7 @@
 package org.pgwatchdog.replication.sql;
 
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import org.pgwatchdog.database.WalPosition;
 import org.pgwatchdog.session.SessionException;
@@ -83,14 +84,8 @@ public record WalDirectory(Sql sql) {
     }
 
     private List<List<String>> ask(String query, String withoutPrivilege) throws SessionException {
-        try {
-            return sql.ask(query);
-        } catch (SessionException e) {
-            if (e.isStatementError()) {
-                return sql.ask(withoutPrivilege);
-            }
-            throw e;
-        }
+        Optional<List<List<String>>> rows = sql.tryAsk(query);
+        return rows.isPresent() ? rows.get() : sql.ask(withoutPrivilege);
     }
 
     private static String exists(String name) {
