@@ -13,6 +13,7 @@ import org.pgwatchdog.replication.Reply;
 import org.pgwatchdog.replication.rules.Report;
 import org.pgwatchdog.replication.rules.Trouble;
 import org.pgwatchdog.replication.rules.Upkeep;
+import org.pgwatchdog.replication.step.Polling;
 
 /// Does the slow work before a switchover or a restart of the primary: it waits for the successor, and requests checkpoints until
 /// little is left for the shutdown. An instance is used once, and blocks.
@@ -121,7 +122,7 @@ public final class Preparation {
         if (evidence.spent()) {
             awaitSuccessor(request, recheck(request, true));
         }
-        Duration took = Duration.ofNanos(Scheduler.now() - start);
+        Duration took = Polling.since(start);
         if (isWorthRepeating(UNHURRIED, took) && !deadline.spent()) {
             repeatUntilShort(
                     took,
@@ -140,7 +141,7 @@ public final class Preparation {
     private void repeatUntilShort(Duration previous, Round round) throws Failure {
         long start = Scheduler.now();
         round.run();
-        Duration took = Duration.ofNanos(Scheduler.now() - start);
+        Duration took = Polling.since(start);
         if (isWorthRepeating(previous, took) && !deadline.spent()) {
             repeatUntilShort(took, round);
         }
