@@ -70,17 +70,12 @@ final class PoolConfigComparison {
             OptionalInt own = ours.setting(key);
             OptionalInt other = theirs.setting(key);
             if (own.isPresent() && other.isPresent() && own.getAsInt() != other.getAsInt()) {
-                found.add(
-                        key + " is " + other.getAsInt() + ", but the leader has " + own.getAsInt());
+                found.add(valueDiffers(key, own.getAsInt(), other.getAsInt()));
             }
         }
         compareFailoverCommand(ours, theirs, found);
         if (ours.backends().size() != theirs.backends().size()) {
-            found.add(
-                    "it has "
-                            + theirs.backends().size()
-                            + " backends, but the leader has "
-                            + ours.backends().size());
+            found.add(countDiffers("backends", ours.backends().size(), theirs.backends().size()));
         }
         int common = Math.min(ours.backends().size(), theirs.backends().size());
         for (int index = 0; index < common; index++) {
@@ -91,11 +86,7 @@ final class PoolConfigComparison {
                 ours.setting(NODE_ID).isPresent() && theirs.setting(NODE_ID).isEmpty();
         int nodes = theirs.nodes().size() + (listsOthers ? 1 : 0);
         if (ours.nodes().size() != nodes) {
-            found.add(
-                    "it has "
-                            + nodes
-                            + " watchdog nodes, but the leader has "
-                            + ours.nodes().size());
+            found.add(countDiffers("watchdog nodes", ours.nodes().size(), nodes));
         }
         return found;
     }
@@ -117,22 +108,18 @@ final class PoolConfigComparison {
     private static void compareBackend(
             int index, PoolConfig.Backend ours, PoolConfig.Backend theirs, List<String> found) {
         if (!ours.host().equalsIgnoreCase(theirs.host())) {
-            found.add(
-                    "backend_hostname"
-                            + index
-                            + " is "
-                            + theirs.host()
-                            + ", but the leader has "
-                            + ours.host());
+            found.add(valueDiffers("backend_hostname" + index, ours.host(), theirs.host()));
         }
         if (ours.port() != theirs.port()) {
-            found.add(
-                    "backend_port"
-                            + index
-                            + " is "
-                            + theirs.port()
-                            + ", but the leader has "
-                            + ours.port());
+            found.add(valueDiffers("backend_port" + index, ours.port(), theirs.port()));
         }
+    }
+
+    private static String valueDiffers(String key, Object ours, Object theirs) {
+        return key + " is " + theirs + ", but the leader has " + ours;
+    }
+
+    private static String countDiffers(String things, int ours, int theirs) {
+        return "it has " + theirs + " " + things + ", but the leader has " + ours;
     }
 }
