@@ -100,10 +100,7 @@ final class FailoverRequests {
                     .info(
                             NoticeCode.FAILOVER_DECIDED,
                             "asking the leader to " + request.inWords() + ": " + reason);
-            cluster.forwards()
-                    .toLeader(
-                            new ForwardedRequests.Requester.Bridge(ticket),
-                            new PeerMessage.FailoverCommand(request));
+            forwardToLeader(ticket, request);
             if (cluster.remoteLeader().filter(RemoteNode::isInterlocked).isPresent()) {
                 statusSync.watchLeader();
             }
@@ -120,14 +117,18 @@ final class FailoverRequests {
                         .filter(said -> said.level() >= PeerExtension.WITHDRAWALS)
                         .isPresent();
         if (understood && cluster.local().state() == WatchdogState.STANDBY) {
-            cluster.forwards()
-                    .toLeader(
-                            new ForwardedRequests.Requester.Bridge(ticket),
-                            new PeerMessage.FailoverCommand(request));
+            forwardToLeader(ticket, request);
         } else {
             cluster.consensus().withdraw(request, cluster.localId());
             cluster.out().add(new Effect.FailoverAnswered(ticket, FailoverResult.SUCCESS));
         }
+    }
+
+    private void forwardToLeader(long ticket, FailoverRequest request) {
+        cluster.forwards()
+                .toLeader(
+                        new ForwardedRequests.Requester.Bridge(ticket),
+                        new PeerMessage.FailoverCommand(request));
     }
 
     /// Decides a request of an IPC client while this node leads. On PROCEED the client carries it out itself, as with
