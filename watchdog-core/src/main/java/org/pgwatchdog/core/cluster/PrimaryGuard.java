@@ -1,7 +1,9 @@
 package org.pgwatchdog.core.cluster;
 
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
@@ -139,14 +141,7 @@ public final class PrimaryGuard {
     }
 
     private int oldest() {
-        int oldest = beacons.firstKey();
-        for (int id : beacons.keySet()) {
-            if (beacons.getOrDefault(id, MonotonicTime.NEVER)
-                    .isBefore(beacons.getOrDefault(oldest, MonotonicTime.NEVER))) {
-                oldest = id;
-            }
-        }
-        return oldest;
+        return Collections.min(beacons.entrySet(), Map.Entry.comparingByValue()).getKey();
     }
 
     private void heard(PrimaryPermit permit) {

@@ -8,7 +8,6 @@ import java.util.Set;
 import java.util.function.IntFunction;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.pgwatchdog.core.model.BackendState;
 import org.pgwatchdog.core.model.BackendStatuses;
 import org.pgwatchdog.core.model.ClusterSnapshot;
 import org.pgwatchdog.core.model.ClusterSnapshot.VipPhase;
@@ -210,10 +209,7 @@ public final class PrimaryPlacement {
     private static int primaryOf(BackendStatuses backends) {
         int id = backends.primaryNodeId();
         boolean serves =
-                id >= 0
-                        && id < backends.states().size()
-                        && backends.states().get(id) != BackendState.DOWN
-                        && backends.states().get(id) != BackendState.UNUSED;
+                id >= 0 && id < backends.states().size() && backends.states().get(id).isAttached();
         return serves ? id : NONE;
     }
 
