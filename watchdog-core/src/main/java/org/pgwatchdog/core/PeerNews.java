@@ -61,8 +61,7 @@ public final class PeerNews {
 
     /// Whether the peer has said something of itself since it sent the packet with this place, and that is known here.
     public boolean isOvertaken(Optional<PeerAside.Place> place) {
-        Latest known = latest;
-        return known != null && place.filter(known.place()::isAfter).isPresent();
+        return latest != null && place.filter(latest.place()::isAfter).isPresent();
     }
 
     /// What an ADD NODE reports, as this node should take it; as [#inOrder(PeerMessage, Optional)].
@@ -79,20 +78,19 @@ public final class PeerNews {
         if (place.isEmpty() || !isNews(message)) {
             return message;
         }
-        Latest known = latest;
-        if (known != null && isOvertaken(place)) {
+        if (latest != null && isOvertaken(place)) {
             return switch (message) {
-                case PeerMessage.AddNode _ -> new PeerMessage.AddNode(known.info());
-                case PeerMessage.IAmLeader _ -> known.beacon();
-                default -> new PeerMessage.NodeInformation(known.info());
+                case PeerMessage.AddNode _ -> new PeerMessage.AddNode(latest.info());
+                case PeerMessage.IAmLeader _ -> latest.beacon();
+                default -> new PeerMessage.NodeInformation(latest.info());
             };
         }
         NodeInfo info =
                 switch (message) {
                     case PeerMessage.AddNode add -> add.info();
                     case PeerMessage.NodeInformation information -> information.info();
-                    case PeerMessage.IAmLeader beacon when known != null ->
-                            known.info().leading(beacon);
+                    case PeerMessage.IAmLeader beacon when latest != null ->
+                            latest.info().leading(beacon);
                     default -> null;
                 };
         latest = info == null ? null : new Latest(place.get(), info);

@@ -118,8 +118,7 @@ final class DeferredVotes {
 
         /// When the answer is due at the latest; never if none is.
         MonotonicTime due(Voter voter) {
-            RemoteNode to = leader;
-            return to == null ? MonotonicTime.NEVER : voter.boundUntil(to.id());
+            return leader == null ? MonotonicTime.NEVER : voter.boundUntil(leader.id());
         }
     }
 }

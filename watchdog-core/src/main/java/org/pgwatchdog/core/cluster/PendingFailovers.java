@@ -152,10 +152,9 @@ public final class PendingFailovers {
 
     /// Whether an earlier leader, or a command it started, may still be carrying out the same failover.
     public boolean mayBeInProgress(FailoverRequest request) {
-        Unfinished known = unfinished;
-        return known != null
-                && isSame(known.operation().request(), request)
-                && cluster.now().since(known.since()).compareTo(RESUME_PATIENCE_ALIVE) < 0;
+        return unfinished != null
+                && isSame(unfinished.operation().request(), request)
+                && cluster.now().since(unfinished.since()).compareTo(RESUME_PATIENCE_ALIVE) < 0;
     }
 
     /// Whether the same failover is in progress.
@@ -269,9 +268,8 @@ public final class PendingFailovers {
     /// heard from it for long without a mention of the unfinished one, that one has ended and the message about its
     /// end was lost.
     public void stopFollowing() {
-        Unfinished known = unfinished;
-        if (known != null && !allExchangeVersions() && wasHeardOfWithout(known)) {
-            ended(known.operation().id());
+        if (unfinished != null && !allExchangeVersions() && wasHeardOfWithout(unfinished)) {
+            ended(unfinished.operation().id());
         }
     }
 
@@ -285,9 +283,8 @@ public final class PendingFailovers {
 
     /// The unfinished failover has ended.
     public void unfinishedEnded() {
-        Unfinished known = unfinished;
-        if (known != null) {
-            ended(known.operation().id());
+        if (unfinished != null) {
+            ended(unfinished.operation().id());
         }
     }
 
@@ -298,8 +295,7 @@ public final class PendingFailovers {
 
     /// Forgets the unfinished failover if it has this id.
     public void forgetUnfinished(DatabaseEventId id) {
-        Unfinished known = unfinished;
-        if (known != null && known.operation().id().equals(id)) {
+        if (unfinished != null && unfinished.operation().id().equals(id)) {
             unfinished = null;
         }
     }
@@ -314,9 +310,8 @@ public final class PendingFailovers {
     /// Treats the unfinished failover as ended if the backend status shows that it is done. It stays ended: when a
     /// backend comes back later, that is no reason to detach it again.
     public void forgetDone() {
-        Unfinished known = unfinished;
-        if (known != null && isVoid(known.operation().request())) {
-            ended(known.operation().id());
+        if (unfinished != null && isVoid(unfinished.operation().request())) {
+            ended(unfinished.operation().id());
         }
     }
 

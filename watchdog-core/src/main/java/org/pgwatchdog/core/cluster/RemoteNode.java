@@ -449,20 +449,19 @@ public final class RemoteNode {
     }
 
     NodeSnapshot snapshot(MonotonicTime now, boolean joined) {
-        NodeInfo known = info;
         return new NodeSnapshot(
                 address,
                 state,
-                known == null && lostReason == null ? Duration.ZERO : now.since(stateSince),
+                info == null && lostReason == null ? Duration.ZERO : now.since(stateSince),
                 membership,
-                known == null ? "" : known.nodeName(),
-                known == null ? "" : known.delegateIp(),
-                known == null ? 0 : known.priority(),
+                info == null ? "" : info.nodeName(),
+                info == null ? "" : info.delegateIp(),
+                info == null ? 0 : info.priority(),
                 isActive() ? Optional.empty() : lostReason(),
                 silence(now),
                 kind(),
-                known == null ? "" : known.pgpoolVersion(),
-                known != null && known.lifecheckStarted().orElse(false),
+                info == null ? "" : info.pgpoolVersion(),
+                info != null && info.lifecheckStarted().orElse(false),
                 isReachable(),
                 joined,
                 permitExpiry.age(now));

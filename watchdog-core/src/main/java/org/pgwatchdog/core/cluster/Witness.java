@@ -95,10 +95,9 @@ public final class Witness {
 
     /// Whether the other node does not follow this one, or has promised nothing for as long as a lease lasts.
     private boolean isAlone() {
-        Promise last = peerPromise;
-        return last == null
+        return peerPromise == null
                 || cluster.standbys().isEmpty()
-                || cluster.now().hasReached(last.asked().plus(times().length()));
+                || cluster.now().hasReached(peerPromise.asked().plus(times().length()));
     }
 
     private boolean isBehind() {
@@ -117,8 +116,7 @@ public final class Witness {
 
     /// The other node has answered the question that was sent at `asked` with a promise or a vote.
     void peerPromised(MonotonicTime asked) {
-        Promise last = peerPromise;
-        if (isOn() && (last == null || last.asked().isBefore(asked))) {
+        if (isOn() && (peerPromise == null || peerPromise.asked().isBefore(asked))) {
             peerPromise = new Promise(asked);
         }
     }
@@ -207,9 +205,10 @@ public final class Witness {
         }
         Duration interval = cluster.lease().times().beaconInterval();
         MonotonicTime young = cluster.local().stateSince().plus(interval);
-        Promise last = peerPromise;
         MonotonicTime overdue =
-                last == null ? young : last.asked().plus(interval).plus(Durations.half(interval));
+                peerPromise == null
+                        ? young
+                        : peerPromise.asked().plus(interval).plus(Durations.half(interval));
         return overdue.laterOf(young);
     }
 

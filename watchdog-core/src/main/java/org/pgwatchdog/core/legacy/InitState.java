@@ -71,9 +71,8 @@ final class InitState implements LegacyState {
         if (node.members().master().isPresent()) {
             return Optional.of(new StandbyState(node));
         }
-        BroadcastRequest asked = round;
-        if (asked != null && asked.isDone()) {
-            judge(asked);
+        if (round != null && round.isDone()) {
+            judge(round);
         }
         if (node.now().hasReached(retry)) {
             askAll();

@@ -202,9 +202,8 @@ final class Interlock {
     }
 
     private void contact() {
-        BroadcastRequest asked = contact;
-        if (asked != null && asked.isDone()) {
-            if (asked.hasReachedTheLiving()) {
+        if (contact != null && contact.isDone()) {
+            if (contact.hasReachedTheLiving()) {
                 announce();
                 return;
             }

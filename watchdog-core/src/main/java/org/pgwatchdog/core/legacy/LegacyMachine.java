@@ -77,13 +77,12 @@ final class LegacyMachine {
 
     /// When to handle `DeadlineReached` at the latest.
     MonotonicTime deadline() {
-        LegacyState current = state;
-        if (current == null) {
+        if (state == null) {
             return MonotonicTime.NEVER;
         }
         return node.now()
                 .plus(BEAT)
-                .earlierOf(current.deadline())
+                .earlierOf(state.deadline())
                 .earlierOf(node.asks().deadline())
                 .earlierOf(node.vip().deadline())
                 .earlierOf(node.ballot().until())
@@ -106,8 +105,7 @@ final class LegacyMachine {
     private void settle() {
         for (int moves = 0; moves <= MOVES_PER_STEP_MAX; moves++) {
             node.lookForMaster();
-            LegacyState current = state;
-            Optional<LegacyState> next = current == null ? Optional.empty() : current.next();
+            Optional<LegacyState> next = state == null ? Optional.empty() : state.next();
             if (next.isEmpty()) {
                 return;
             }

@@ -4,7 +4,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.TreeSet;
 import java.util.function.Predicate;
-import org.pgwatchdog.core.legacy.message.MemberIdentity;
 import org.pgwatchdog.core.model.MonotonicTime;
 
 /// Decides how many nodes are enough for one of them to be active. Native nodes have no such rule. Here it takes more
@@ -145,8 +144,7 @@ final class Quorum {
         Member self = node.members().self();
         Member first = self;
         for (Member member : node.members().others()) {
-            MemberIdentity found = first.identity();
-            if (!away.test(member) && member.identity().compareTo(found) < 0) {
+            if (!away.test(member) && member.identity().compareTo(first.identity()) < 0) {
                 first = member;
             }
         }

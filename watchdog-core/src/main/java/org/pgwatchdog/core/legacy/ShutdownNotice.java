@@ -25,13 +25,11 @@ final class ShutdownNotice {
         if (!node.vip().isDown()) {
             return false;
         }
-        BroadcastRequest said = round;
-        if (said == null) {
-            said = node.asks().round(PacketKind.SERVER_DOWN);
-            round = said;
+        if (round == null) {
+            round = node.asks().round(PacketKind.SERVER_DOWN);
             patience = node.now().plus(LEAVE_PATIENCE);
         }
-        return said.isDone() || node.now().hasReached(patience);
+        return round.isDone() || node.now().hasReached(patience);
     }
 
     MonotonicTime deadline() {

@@ -243,24 +243,22 @@ final class BackendStatusSync {
     /// ones. Nodes that have just started know nothing: if they are needed for the majority, the others get time to
     /// answer.
     private boolean isLatest() {
-        BookMark known = version;
         boolean enough =
-                inquiry.isRemembered(known != null)
+                inquiry.isRemembered(version != null)
                         || inquiry.isComplete()
                         || cluster.now().hasReached(ownCountsFrom);
         return enough
                 && inquiry.isEnough(ownCountsFrom)
                 && cluster.lease().permits()
                 && !cluster.witness().holdsBack()
-                && (known == null || cluster.lease().electedTerm() >= known.term());
+                && (version == null || cluster.lease().electedTerm() >= version.term());
     }
 
     /// Whether newer versions than the newest known one may be lost: other leaders may have written them, and too
     /// many nodes have forgotten what they knew.
     private boolean mayBeOutdated() {
-        BookMark known = version;
-        return known != null
-                && cluster.lease().electedTerm() > known.term() + 1
+        return version != null
+                && cluster.lease().electedTerm() > version.term() + 1
                 && !inquiry.isRemembered(true);
     }
 
@@ -289,11 +287,10 @@ final class BackendStatusSync {
     /// standbys that use versions.
     void publish() {
         long term = cluster.lease().electedTerm();
-        BookMark known = version;
-        if (term == 0 || (known != null && known.term() > term)) {
+        if (term == 0 || (version != null && version.term() > term)) {
             return;
         }
-        long number = known == null || known.term() < term ? 1 : known.number() + 1;
+        long number = version == null || version.term() < term ? 1 : version.number() + 1;
         version = new BookMark(term, number, cluster.localId(), Optional.empty());
         readers.clear();
         sendToSilent();
@@ -462,8 +459,7 @@ final class BackendStatusSync {
     }
 
     private boolean isStale(BookMark said) {
-        BookMark known = version;
-        return known != null && cluster.rules().isNews(known, said);
+        return version != null && cluster.rules().isNews(version, said);
     }
 
     private void adoptVersion(BookMark said) {
@@ -477,11 +473,10 @@ final class BackendStatusSync {
         if (!inquiry.answered(from.id(), id)) {
             return;
         }
-        BookMark known = version;
         Optional<BookMark> reported = said.mark();
         boolean isNewer =
                 reported.isPresent()
-                        ? known == null || cluster.rules().isNews(reported.get(), known)
+                        ? version == null || cluster.rules().isNews(reported.get(), version)
                         : !isClusterStatus;
         if (isNewer) {
             reported.ifPresent(this::adoptVersion);

@@ -195,9 +195,8 @@ final class HandOver {
     }
 
     private boolean isReady() {
-        NodeId next = successor;
-        return next != null
-                && cluster.remote(next)
+        return successor != null
+                && cluster.remote(successor)
                         .lease()
                         .map(LeaseStanding::readyFor)
                         .filter(term -> term > 0 && term == cluster.lease().term())
@@ -237,22 +236,21 @@ final class HandOver {
     }
 
     private void vote() {
-        NodeId next = successor;
         boolean overlaps = phase == Phase.PREPARING;
         phase = Phase.VOTING;
         deadline = cluster.now();
-        if (next == null
+        if (successor == null
                 || (!overlaps && cluster.escalation().phase() != VipPhase.IDLE)
-                || !canSucceed(cluster, next)) {
+                || !canSucceed(cluster, successor)) {
             return;
         }
         if (overlaps) {
-            cluster.lease().relinquishTo(next);
+            cluster.lease().relinquishTo(successor);
         } else {
             cluster.lease().relinquish();
             cluster.lease().releaseTerms();
         }
-        term = cluster.voter().voteForSuccessor(next, cluster.lease().asks());
+        term = cluster.voter().voteForSuccessor(successor, cluster.lease().asks());
         if (term > 0) {
             deadline = cluster.now().plus(STORE_PATIENCE);
         }

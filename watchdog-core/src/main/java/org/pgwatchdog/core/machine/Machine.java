@@ -119,11 +119,10 @@ public final class Machine {
     }
 
     private MonotonicTime earliestDeadline() {
-        LocalState current = state;
-        if (current == null) {
+        if (state == null) {
             return MonotonicTime.NEVER;
         }
-        return nextBeat.earlierOf(current.deadline())
+        return nextBeat.earlierOf(state.deadline())
                 .earlierOf(cluster.commands().deadline())
                 .earlierOf(cluster.escalation().deadline())
                 .earlierOf(takesPart() ? cluster.liveness().deadline() : MonotonicTime.NEVER)
@@ -140,11 +139,10 @@ public final class Machine {
     }
 
     private void deliver(Signal signal) {
-        LocalState current = state;
-        if (current == null) {
+        if (state == null) {
             return;
         }
-        switch (current.on(signal)) {
+        switch (state.on(signal)) {
             case Next.Stay _ -> {}
             case Next.To(var next) -> transitionTo(next);
             case Next.ToAndRedeliver(var next) -> {
@@ -188,8 +186,7 @@ public final class Machine {
     // Housekeeping.
 
     private void keepHouse() {
-        LocalState current = state;
-        if (current != null && cluster.now().hasReached(current.deadline())) {
+        if (state != null && cluster.now().hasReached(state.deadline())) {
             deliver(new Signal.Timeout());
             drain();
         }

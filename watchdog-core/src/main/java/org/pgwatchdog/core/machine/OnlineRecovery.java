@@ -133,10 +133,9 @@ final class OnlineRecovery extends RecoveryStage<OnlineRecovery.Waiting> {
     ///
     /// @return false if it answers none
     boolean answered(RemoteNode from, int id, PeerMessage message) {
-        Question open = question;
-        if (open == null
+        if (question == null
                 || !(message instanceof PeerMessage.Plain plain)
-                || !open.isOwedBy(from, id)) {
+                || !question.isOwedBy(from, id)) {
             return false;
         }
         boolean known =
@@ -144,7 +143,7 @@ final class OnlineRecovery extends RecoveryStage<OnlineRecovery.Waiting> {
                         || plain.type() == PeerMessageType.REJECT
                         || plain.type() == PeerMessageType.ERROR;
         if (known) {
-            open.answered(from, plain.type() == PeerMessageType.ACCEPT, cluster.now());
+            question.answered(from, plain.type() == PeerMessageType.ACCEPT, cluster.now());
             conclude();
         }
         return known;
@@ -152,9 +151,8 @@ final class OnlineRecovery extends RecoveryStage<OnlineRecovery.Waiting> {
 
     /// Ends a recovery that nobody else has ended in time, and stops waiting for lost nodes.
     void tick() {
-        Question open = question;
-        if (open != null) {
-            open.dropLost();
+        if (question != null) {
+            question.dropLost();
             conclude();
         }
         if (!asked.isEmpty() && !isActive() && question == null) {

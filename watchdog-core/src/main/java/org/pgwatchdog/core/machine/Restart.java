@@ -90,8 +90,7 @@ final class Restart {
     ///
     /// @return false if the restart cannot go on
     boolean left(boolean succeeded, String detail) {
-        String reason = why;
-        if (reason == null || !leaving) {
+        if (why == null || !leaving) {
             return true;
         }
         if (!succeeded || !isPossible()) {
@@ -105,12 +104,12 @@ final class Restart {
                 .info(
                         NoticeCode.RESTARTED,
                         "exiting for a restart: "
-                                + reason
+                                + why
                                 + "; this host keeps the virtual IP, and the other nodes wait for "
                                 + cluster.lease().remaining(cluster.now()).orElseThrow().toMillis()
                                 + " ms");
         cluster.forwards().failAll();
-        cluster.out().add(new Effect.Halt(reason));
+        cluster.out().add(new Effect.Halt(why));
         return true;
     }
 }

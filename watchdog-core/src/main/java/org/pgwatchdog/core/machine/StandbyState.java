@@ -220,12 +220,11 @@ final class StandbyState extends LocalState.Timed {
     /// How long the leader may be silent. A leader with leases sends several beacons in each, so silence for the
     /// whole deadtime is no accident.
     private Duration silenceMax(RemoteNode leader) {
-        Duration patience = LEADER_SILENCE_LOST;
         return cluster.config()
                 .lease()
                 .flatMap(times -> leader.lease().map(said -> times.keptBy(said.asks()).deadtime()))
-                .filter(deadtime -> deadtime.compareTo(patience) < 0)
-                .orElse(patience);
+                .filter(deadtime -> deadtime.compareTo(LEADER_SILENCE_LOST) < 0)
+                .orElse(LEADER_SILENCE_LOST);
     }
 
     @Override
