@@ -159,6 +159,8 @@ final class HashedSession implements PgSession {
     public List<List<String>> ask(String query, Duration limit) throws SessionException {
         try (Cutoff cutoff = new Cutoff(limit, this::abort)) {
             try {
+                // The timeout of an earlier awaitEnd must not shorten this limit.
+                socket.setSoTimeout(0);
                 out.write(message('Q', text(query)));
                 return rowsUntilReady();
             } catch (ServerError e) {
@@ -203,7 +205,8 @@ final class HashedSession implements PgSession {
         try {
             int columns = body.getShort();
             for (int column = 0; column < columns; column++) {
-                byte[] value = new byte[Math.max(0, body.getInt())];
+                // A length beyond the message fails below, without a huge allocation.
+                byte[] value = new byte[Math.clamp(body.getInt(), 0, body.remaining() + 1)];
                 body.get(value);
                 row.add(new String(value, StandardCharsets.UTF_8));
             }

@@ -135,6 +135,16 @@ class LoginLineTest {
         }
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"trusting", "hash only"})
+    void aShortWaitDoesNotLimitTheNextQuery(String who) throws Exception {
+        try (LoginLine line = line(server.host(), server.port(), who, LIMIT)) {
+            PgSession session = line.open();
+            assertThat(session.awaitEnd(Duration.ofMillis(20))).isFalse();
+            assertThat(session.ask("SELECT pg_sleep(0.2)", LIMIT)).hasSize(1);
+        }
+    }
+
     @Test
     void unixSocketServesAsWell() throws Exception {
         Optional<String> directory = server.socketDirectory();
