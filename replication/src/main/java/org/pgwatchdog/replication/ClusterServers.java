@@ -567,11 +567,6 @@ final class ClusterServers implements AutoCloseable {
     ///
     /// @param other see [Order#other]
     Map<Integer, CompletableFuture<Reply>> postAll(
-            Order.Kind kind, Collection<Integer> backends, int other) {
-        return postAll(kind, backends, other, Terms.NONE);
-    }
-
-    Map<Integer, CompletableFuture<Reply>> postAll(
             Order.Kind kind, Collection<Integer> backends, int other, Terms terms) {
         Map<Integer, CompletableFuture<Reply>> replies = new TreeMap<>();
         backends.forEach(id -> replies.put(id, post(Order.of(kind, id, other), terms)));
@@ -587,6 +582,13 @@ final class ClusterServers implements AutoCloseable {
         pending.forEach(
                 (id, reply) -> replies.put(id, reply.getNow(Reply.failed(id, "no answer"))));
         return replies;
+    }
+
+    /// Asks these servers at the same time. One that has not answered within the limit has an unknown report.
+    List<Report> lookAt(Collection<Integer> backends, Duration limit) {
+        return awaitAll(postAll(Order.Kind.LOOK, backends, -1, Terms.NONE), limit).values().stream()
+                .map(Reply::report)
+                .toList();
     }
 
     CompletableFuture<Reply> postLook(int backend) {

@@ -70,7 +70,7 @@ final class FormerPrimary {
                         .filter(databases.limits()::isEligible)
                         .filter(id -> !cluster.leads() || cluster.isHostAlive(id))
                         .toList();
-        var _ = ClusterServers.awaitAll(databases.postAll(Order.Kind.LOOK, expected, -1), ANSWER);
+        var _ = databases.lookAt(expected, ANSWER);
         return expected.stream()
                 .flatMap(id -> databases.recent(id, REPORT_AGE).stream())
                 .anyMatch(former -> isStandby(former) && primary.report().hasAllOf(former));

@@ -232,10 +232,7 @@ public final class Replication implements AutoCloseable {
     /// The one of these standbys that has the highest LSN; negative if none answers at once. This is only a preference:
     /// [Succession] compares the timelines.
     public int furthest(List<Integer> standbys) {
-        return ClusterServers.awaitAll(databases.postAll(Order.Kind.LOOK, standbys, -1), STATUS)
-                .values()
-                .stream()
-                .map(Reply::report)
+        return databases.lookAt(standbys, STATUS).stream()
                 .filter(Report::answers)
                 .max(
                         Comparator.comparingLong((Report one) -> one.position().offset())

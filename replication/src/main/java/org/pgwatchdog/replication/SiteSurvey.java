@@ -60,10 +60,7 @@ final class SiteSurvey {
         List<Integer> connected =
                 nodes.stream().filter(cluster.memberNode().orElseThrow()::isConnected).toList();
         List<Report> streaming =
-                ClusterServers.awaitAll(databases.postAll(Order.Kind.LOOK, connected, -1), ANSWER)
-                        .values()
-                        .stream()
-                        .map(Reply::report)
+                databases.lookAt(connected, ANSWER).stream()
                         .filter(one -> one.streamsFrom(primary.backend()))
                         .toList();
         long lsn = primary.position().offset();

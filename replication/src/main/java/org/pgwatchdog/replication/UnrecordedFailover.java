@@ -32,10 +32,7 @@ record UnrecordedFailover(ClusterServers databases) {
     private Stream<Report> reportsBesides(int primary) {
         List<Integer> others =
                 databases.names().keySet().stream().filter(id -> id != primary).toList();
-        return ClusterServers.awaitAll(databases.postAll(Order.Kind.LOOK, others, -1), REPORTS_MAX)
-                .values()
-                .stream()
-                .map(Reply::report);
+        return databases.lookAt(others, REPORTS_MAX).stream();
     }
 
     /// A failover changes `primary_conninfo`, but a promotion by hand does not.
