@@ -12,10 +12,8 @@ import org.pgwatchdog.database.LocalServer;
 import org.pgwatchdog.database.StoredWal;
 import org.pgwatchdog.replication.observation.CrashRecoveryProgress;
 import org.pgwatchdog.replication.rules.ClusterView;
-import org.pgwatchdog.replication.rules.Details;
 import org.pgwatchdog.replication.rules.Forecast;
 import org.pgwatchdog.replication.rules.Report;
-import org.pgwatchdog.replication.rules.Trouble;
 import org.pgwatchdog.replication.step.StepFailure;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -140,15 +138,9 @@ final class CrashRecoveryWatch implements AutoCloseable {
     /// The settings and slots of the primary are known only from an earlier answer, to this node or to another one.
     private Report beforeCrash() throws IOException {
         StoredWal wal = server.storedWal();
-        var stored =
-                new Report(
-                        backend,
-                        Report.State.PRIMARY,
-                        server.data().control().systemId(),
-                        wal.end(),
-                        Report.Server.UNKNOWN,
-                        Trouble.NONE,
-                        Details.NONE.withHistory(wal.history()));
+        Report stored =
+                RebuildRules.ofFiles(backend, server.data().control().systemId(), wal)
+                        .with(Report.State.PRIMARY);
         return Stream.of(database.lastAnswer().get(), databases.lastPrimary())
                 .filter(one ->
                         one.backend() == backend

@@ -284,7 +284,7 @@ final class ManagedServer implements AutoCloseable {
                                             roster.plan().member(order.other()),
                                             BlockedPort.CONNECT)
                                     : "";
-                    return new Reply(Trouble.NONE, failure, report(), WalHistory.NONE, 0, false);
+                    return Reply.of(report()).withText(failure);
                 }
                 case SETTINGS -> {
                     return Restarts.settings(this, sql());

@@ -397,8 +397,7 @@ final class MemberKeeper implements MemberChanges {
     }
 
     private void movePrimary(Members members, int primary) {
-        if (members.find(primary).filter(one -> one.is(Stage.DRAINING)).isPresent()
-                && untilSwitchover.spent()) {
+        if (members.is(primary, Stage.DRAINING) && untilSwitchover.spent()) {
             Reply reply = orders.apply(Order.of(Order.Kind.SWITCH_OVER, -1));
             untilSwitchover = new TimeLimit(SWITCHOVER_AGAIN);
             if (!reply.succeeded()) {

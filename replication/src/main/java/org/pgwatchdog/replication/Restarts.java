@@ -14,7 +14,6 @@ import org.pgwatchdog.replication.rules.MaintenanceMode;
 import org.pgwatchdog.replication.rules.Report;
 import org.pgwatchdog.replication.rules.Trouble;
 import org.pgwatchdog.replication.rules.Upkeep;
-import org.pgwatchdog.replication.rules.WalHistory;
 import org.pgwatchdog.replication.sql.Sql;
 import org.pgwatchdog.replication.step.Polling;
 import org.pgwatchdog.replication.step.StepFailure;
@@ -59,25 +58,23 @@ record Restarts(ClusterServers databases, Cluster cluster) {
         } catch (IOException e) {
             throw StepFailure.of(e);
         }
-        Details details = report.details();
-        if (details.warning(Trouble.Code.CONFIGURATION_ERROR).isEmpty()) {
+        if (report.details().warning(Trouble.Code.CONFIGURATION_ERROR).isEmpty()) {
             requireStartable(database);
         }
-        Details configured =
+        return Reply.of(withSettings(report, values)).withText(String.join(" ", changes));
+    }
+
+    /// The same report with these settings, and without its measurements.
+    static Report withSettings(Report report, Map<String, String> values) {
+        Details details = report.details();
+        return report.with(
                 new Details(
                         details.history(),
                         details.upstream(),
                         details.flags(),
                         values,
                         details.warnings(),
-                        details.logicalSlots());
-        return new Reply(
-                Trouble.NONE,
-                String.join(" ", changes),
-                report.with(configured),
-                WalHistory.NONE,
-                0,
-                false);
+                        details.logicalSlots()));
     }
 
     /// The files may have been edited by hand, or a slot may have been created since `database set` checked them.

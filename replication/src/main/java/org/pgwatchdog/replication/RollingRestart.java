@@ -17,7 +17,6 @@ import org.pgwatchdog.command.time.Waits;
 import org.pgwatchdog.replication.parameters.Confidential;
 import org.pgwatchdog.replication.planned.CatchUp;
 import org.pgwatchdog.replication.planned.Preparation;
-import org.pgwatchdog.replication.rules.Details;
 import org.pgwatchdog.replication.rules.MaintenanceMode;
 import org.pgwatchdog.replication.rules.Report;
 import org.pgwatchdog.replication.rules.RestartPlan;
@@ -149,17 +148,9 @@ public final class RollingRestart {
     }
 
     private static Report withoutSecrets(Report report) {
-        Details details = report.details();
-        Map<String, String> values = new TreeMap<>(details.settings());
+        Map<String, String> values = new TreeMap<>(report.details().settings());
         values.replaceAll(Confidential::shown);
-        return report.with(
-                new Details(
-                        details.history(),
-                        details.upstream(),
-                        details.flags(),
-                        values,
-                        details.warnings(),
-                        details.logicalSlots()));
+        return Restarts.withSettings(report, values);
     }
 
     private Optional<String> reasonAgainstSwitchover(RestartPlan plan) {
