@@ -262,13 +262,13 @@ final class ClusterServers implements AutoCloseable {
 
     boolean wasToldToPromote(int backend) {
         ManagedServer database = direct.get(backend);
-        return database != null && database.wasToldToPromote();
+        return database != null && database.promoter().wasToldRecently();
     }
 
     /// See [Promoter#whileResuming].
     <T> T whileResuming(int backend, Supplier<T> promotion) {
         ManagedServer database = direct.get(backend);
-        return database == null ? promotion.get() : database.whileResuming(promotion);
+        return database == null ? promotion.get() : database.promoter().whileResuming(promotion);
     }
 
     /// What an automatic failover would do now.
@@ -490,7 +490,8 @@ final class ClusterServers implements AutoCloseable {
     /// earlier promotion may have finished since the leader saw the server.
     private boolean mayFollow(ManagedServer database, Order order) {
         if (!database.isIsolated()) {
-            return !database.wasToldToPromote() || database.report().is(Report.State.STANDBY);
+            return !database.promoter().wasToldRecently()
+                    || database.report().is(Report.State.STANDBY);
         }
         Report own = database.report();
         Reply source = send(Order.of(Order.Kind.INSPECT, order.other()));

@@ -6,7 +6,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantLock;
-import java.util.function.Supplier;
 import org.pgwatchdog.command.progress.LongStep;
 import org.pgwatchdog.command.progress.StepProgress;
 import org.pgwatchdog.command.scheduling.Scheduler;
@@ -21,7 +20,6 @@ import org.pgwatchdog.replication.observation.ReplayMonitor;
 import org.pgwatchdog.replication.observation.StatusCollector;
 import org.pgwatchdog.replication.report.Measurements;
 import org.pgwatchdog.replication.report.ReplayTime;
-import org.pgwatchdog.replication.rules.Confirmations;
 import org.pgwatchdog.replication.rules.Details.Flag;
 import org.pgwatchdog.replication.rules.LogicalSlots;
 import org.pgwatchdog.replication.rules.Report;
@@ -177,10 +175,6 @@ final class ManagedServer implements AutoCloseable {
         slots().ensureValid(name);
     }
 
-    FailoverSlots failoverSlots() {
-        return new FailoverSlots(this);
-    }
-
     ReplayMonitor replay() {
         return replay;
     }
@@ -189,12 +183,8 @@ final class ManagedServer implements AutoCloseable {
         return promotion;
     }
 
-    boolean wasToldToPromote() {
-        return promoter.wasToldRecently();
-    }
-
-    <T> T whileResuming(Supplier<T> promotion) {
-        return promoter.whileResuming(promotion);
+    Promoter promoter() {
+        return promoter;
     }
 
     Report report() {
@@ -231,11 +221,6 @@ final class ManagedServer implements AutoCloseable {
                 : report;
     }
 
-    /// A report in which nothing is from an earlier one. The server must answer.
-    Report freshReport() throws SessionException {
-        return session.freshReport();
-    }
-
     /// The result of the last examination. Returns at once.
     Report lastReport() {
         return lastReport;
@@ -248,11 +233,6 @@ final class ManagedServer implements AutoCloseable {
 
     LastAnswer lastAnswer() {
         return lastAnswer;
-    }
-
-    /// How its commits are being confirmed; empty unless it is a primary.
-    Optional<Confirmations> confirmations() throws SessionException {
-        return session.confirmations();
     }
 
     /// Carries out an order that is for this database itself.

@@ -155,7 +155,7 @@ final class Promoter {
                 List<Integer> others =
                         roster.plan().backends().stream().filter(id -> id != backend).toList();
                 database.slots().create(others.stream().map(Slots::of).toList());
-                database.failoverSlots()
+                new FailoverSlots(database)
                         .waitFor(
                                 before,
                                 others.stream()

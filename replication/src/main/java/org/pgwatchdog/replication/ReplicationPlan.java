@@ -3,13 +3,11 @@ package org.pgwatchdog.replication;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.pgwatchdog.database.Upstream;
 import org.pgwatchdog.replication.rules.Report;
-import org.pgwatchdog.replication.rules.Slots;
 import org.pgwatchdog.replication.rules.Trouble;
 import org.pgwatchdog.replication.slots.SlotPolicy;
 import org.pgwatchdog.replication.step.StepFailure;
@@ -86,27 +84,17 @@ public record ReplicationPlan(
                 .orElse(-1);
     }
 
-    Slots slots() {
-        return new Slots(Set.copyOf(backends()), slotLimit);
-    }
-
     /// The `primary_conninfo` of a standby of that source, without its password.
-    String conninfo(Member standby, Member source) {
-        return (address(source)
-                        + "user="
-                        + Upstream.quoted(user)
-                        + " application_name="
-                        + Upstream.quoted(standby.name())
-                        + " "
-                        + LIMITS
-                        + " "
-                        + options)
+    private String conninfo(Member standby, Member source) {
+        return String.join(
+                        " ",
+                        "host=" + Upstream.quoted(source.host()),
+                        "port=" + source.port(),
+                        "user=" + Upstream.quoted(user),
+                        "application_name=" + Upstream.quoted(standby.name()),
+                        LIMITS,
+                        options)
                 .strip();
-    }
-
-    /// How such a `primary_conninfo` begins.
-    private static String address(Member source) {
-        return "host=" + Upstream.quoted(source.host()) + " port=" + source.port() + " ";
     }
 
     /// The backend that a `primary_conninfo` names.

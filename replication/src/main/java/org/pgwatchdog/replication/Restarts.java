@@ -34,7 +34,7 @@ record Restarts(ClusterServers databases, Cluster cluster) {
 
     /// Answers [Order.Kind#SETTINGS].
     static Reply settings(ManagedServer database, Sql sql) throws StepFailure, SessionException {
-        Report report = database.freshReport();
+        Report report = database.session().freshReport();
         Map<String, String> values = new TreeMap<>();
         List<String> changes = new ArrayList<>();
         // This query brings pending_restart up to date in the session, even if the server has not

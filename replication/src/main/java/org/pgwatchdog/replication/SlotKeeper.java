@@ -131,7 +131,8 @@ final class SlotKeeper {
     }
 
     private static ManagedSlots slotsOf(ReplicationPlan plan) {
-        return new ManagedSlots(plan.slots(), plan.slotPolicy());
+        return new ManagedSlots(
+                new Slots(Set.copyOf(plan.backends()), plan.slotLimit()), plan.slotPolicy());
     }
 
     private void followMembers() {

@@ -230,7 +230,7 @@ final class StandbyActions {
                 || !(isPrimary || own.streamsFrom(view.primary()))) {
             return;
         }
-        FailoverSlots slots = database.failoverSlots();
+        FailoverSlots slots = new FailoverSlots(database);
         String wanted = isPrimary ? LogicalSlots.standbySlots(own, view, databases.limits()) : "";
         try {
             unlessOutdated(basis, () -> slots.waitFor(own, wanted));

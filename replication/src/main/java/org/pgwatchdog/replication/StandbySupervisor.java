@@ -241,7 +241,9 @@ final class StandbySupervisor implements AutoCloseable {
         tellNewWarnings(withWarnings(own));
         if (view.inTouch() && own.streamsFrom(view.primary())) {
             backlog.ifPresent(it -> it.advance(own.timeline()));
-        } else if (own.is(Report.State.PRIMARY) && database.wasToldToPromote() && isAnyHostLost()) {
+        } else if (own.is(Report.State.PRIMARY)
+                && database.promoter().wasToldRecently()
+                && isAnyHostLost()) {
             inherited.ifPresent(it -> it.begin(own.timeline()));
         }
         StandbyActions.Basis basis =

@@ -155,7 +155,7 @@ final class SynchronousKeeper implements AutoCloseable {
         prepared = false;
         long failoverOrders = database.failoverOrders();
         passOnReports();
-        Optional<Confirmations> own = database.confirmations();
+        Optional<Confirmations> own = database.session().confirmations();
         if (own.isEmpty()) {
             rules = null;
             return CALM;

@@ -71,7 +71,7 @@ final class TimelineSwitch {
         if (files().continuing(replayed(before)).isEmpty() || hasFixedTarget()) {
             return;
         }
-        WalPosition end = replayed(database.freshReport());
+        WalPosition end = replayed(database.session().freshReport());
         completeFirstSegments();
         for (Map.Entry<Long, List<WalPosition>> later : files().continuing(end).entrySet()) {
             if (later.getValue().getLast().offset() > end.offset()) {
