@@ -24,34 +24,16 @@ import org.pgwatchdog.replication.step.StepFailure;
 import org.pgwatchdog.session.SessionException;
 
 /// Replaces the files of a server with a base backup of the primary or with a restored backup. One thread.
-final class Rebuild {
+record Rebuild(
+        StandbyActions actions, ManagedServer database, ClusterServers databases, Cluster cluster) {
     /// How long a complete backup waits for a primary if the old database still exists. A failover may need that database.
     private static final Duration PRIMARY_WAIT = Duration.ofSeconds(3);
 
     /// The same on a node that has just started.
     private static final Duration PRIMARY_WAIT_AFTER_START = Duration.ofSeconds(30);
 
-    private final StandbyActions actions;
-    private final ManagedServer database;
-    private final ClusterServers databases;
-    private final Cluster cluster;
-    private final int backend;
-
     private interface Work {
         Optional<Path> run() throws IOException;
-    }
-
-    Rebuild(
-            StandbyActions actions,
-            ManagedServer database,
-            ClusterServers databases,
-            Cluster cluster) {
-
-        this.actions = actions;
-        this.database = database;
-        this.databases = databases;
-        this.cluster = cluster;
-        this.backend = database.member().backend();
     }
 
     void run(StandbyActions.Basis basis, RebuildRequest request) throws StepFailure {
@@ -165,7 +147,7 @@ final class Rebuild {
                 Trouble.Code.COPY_FAILED,
                 cause,
                 "correct the cause on host %s, then run: pgwatchdog database copy %d%s"
-                        .formatted(database.member().host(), backend, options));
+                        .formatted(database.member().host(), database.member().backend(), options));
     }
 
     /// The cluster's part in one rebuild. A refusal is passed on as the cause of an [IOException].
@@ -213,6 +195,7 @@ final class Rebuild {
         @Override
         public Optional<Upstream> accept(String systemId, StoredWal wal, Duration waited)
                 throws IOException {
+            int backend = database.member().backend();
             ClusterView view = cluster.view();
             boolean discarded = server.rebuild().isDiscarded();
             Reply source =

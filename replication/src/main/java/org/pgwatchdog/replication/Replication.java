@@ -117,10 +117,7 @@ public final class Replication implements AutoCloseable {
             FailoverLimits limits,
             Map<Integer, LocalServer> servers,
             Cluster cluster) {
-        this(new Roster(plan, limits), servers, cluster);
-    }
-
-    private Replication(Roster roster, Map<Integer, LocalServer> servers, Cluster cluster) {
+        var roster = new Roster(plan, limits);
         this(roster, servers, new SqlConnector(roster::plan, servers), cluster);
     }
 
