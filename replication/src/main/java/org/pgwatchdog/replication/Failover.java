@@ -642,13 +642,11 @@ final class Failover {
                     succession.lossBytes()
                             + " bytes of the old primary's WAL had not reached any standby");
         }
-        notes.addFirst(
-                "backend "
-                        + primary
-                        + (promoted
-                                ? " is promoted, on timeline "
-                                        + Objects.requireNonNull(reports.get(primary)).timeline()
-                                : " is already the primary"));
+        String result =
+                promoted
+                        ? " is promoted, on timeline " + chosen.timeline()
+                        : " is already the primary";
+        notes.addFirst("backend " + primary + result);
         return Reply.done(primary, String.join("; ", notes));
     }
 }

@@ -106,6 +106,7 @@ final class SlotKeeper {
         }
         boolean mayDrop =
                 view.inTouch() && !cluster.isInMaintenance() && !Slots.areStillNeeded(own, view);
+        followMembers();
         try {
             List<SlotChange> changes =
                     (own.is(Report.State.PRIMARY)
@@ -144,18 +145,16 @@ final class SlotKeeper {
     }
 
     private List<SlotChange> ofPrimary(Report own, boolean mayDrop) throws SessionException {
-        followMembers();
         Duration now = Polling.since(started);
         PrimarySlots rules = asPrimary == null ? new PrimarySlots(managed, now) : asPrimary;
         asPrimary = rules;
         SlotState state = database.slots().state(own, disk.get());
-        rules.observe(now, state, id -> askNode(id).orElseGet(() -> Report.unknown(id)));
+        rules.observe(now, state, this::askNode);
         warnings = rules.warnings(state);
         return rules.changes(state, mayDrop);
     }
 
     private List<SlotChange> ofStandby(Report own, boolean mayDrop) throws SessionException {
-        followMembers();
         asPrimary = null;
         warnings = List.of();
         boolean hasCopies = managed.policy().hasCopies();
@@ -171,10 +170,9 @@ final class SlotKeeper {
         return new StandbySlots(managed, state, primary).changes(mayDrop);
     }
 
-    private Optional<Report> askNode(int other) {
-        return Optional.of(databases.askNode(Order.of(Order.Kind.LOOK, other)))
-                .filter(Reply::succeeded)
-                .map(Reply::report);
+    private Report askNode(int other) {
+        Reply reply = databases.askNode(Order.of(Order.Kind.LOOK, other));
+        return reply.succeeded() ? reply.report() : Report.unknown(other);
     }
 
     /// Stops as soon as a failover needs the server, so that the failover waits for one statement at most.
