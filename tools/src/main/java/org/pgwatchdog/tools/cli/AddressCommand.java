@@ -3,30 +3,23 @@ package org.pgwatchdog.tools.cli;
 import java.net.InetAddress;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.Callable;
-import org.jspecify.annotations.Nullable;
 import org.pgwatchdog.vip.AddressVirtualIp;
 import org.pgwatchdog.vip.AddressVirtualIpSettings;
 import org.pgwatchdog.vip.ConfigProblem;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 /// `pgwatchdog address`: adds or deletes an address on an interface of this host through the kernel, without the
 /// program `ip`.
 @Command(
         name = "address",
-        mixinStandardHelpOptions = true,
         description = {
             "Adds or deletes an address on a network device of this host, and verifies the result.",
             "Use it for scripts and repairs. With vip_method = 'address', the daemon does this"
                     + " automatically."
         },
-        synopsisSubcommandLabel = "COMMAND",
         subcommands = {AddressCommand.Add.class, AddressCommand.Delete.class},
-        footerHeading = "%nExamples:%n",
         footer = {
             "  pgwatchdog address add --device eth0 --vip 20.0.0.50",
             "  pgwatchdog address del --device eth0 --vip 20.0.0.50",
@@ -90,48 +83,40 @@ final class AddressCommand extends CommandGroup {
     /// `address add`.
     @Command(
             name = "add",
-            mixinStandardHelpOptions = true,
             description = {
                 "Adds the address to the device, and removes it from any other device.",
                 "The command announces the address to the neighbors once and verifies the result."
                         + " It is not an error if the address is already assigned. Requires root,"
                         + " or CAP_NET_ADMIN and CAP_NET_RAW."
             },
-            footerHeading = "%nExamples:%n",
             footer = {
                 "  pgwatchdog address add --device lo --vip 20.0.0.50",
                 "  pgwatchdog address add --device eth0 --vip 10.0.1.50/24"
             })
-    static final class Add implements Callable<Integer> {
+    static final class Add extends BaseCommand {
         @Mixin private Target target = new Target();
-
-        @Spec private @Nullable CommandSpec spec;
 
         @Override
         public Integer call() throws Exception {
-            return VipAccess.report(spec, target.address().acquire(LIMIT));
+            return print(VipAccess.successText(target.address().acquire(LIMIT)));
         }
     }
 
     /// `address del`.
     @Command(
             name = "del",
-            mixinStandardHelpOptions = true,
             description = {
                 "Removes the address from the device, and verifies the result.",
                 "It is not an error if the address is not assigned. Requires root or"
                         + " CAP_NET_ADMIN."
             },
-            footerHeading = "%nExamples:%n",
             footer = {"  pgwatchdog address del --device lo --vip 20.0.0.50"})
-    static final class Delete implements Callable<Integer> {
+    static final class Delete extends BaseCommand {
         @Mixin private Target target = new Target();
-
-        @Spec private @Nullable CommandSpec spec;
 
         @Override
         public Integer call() throws Exception {
-            return VipAccess.report(spec, target.address().releaseFromDevice(LIMIT));
+            return print(VipAccess.successText(target.address().releaseFromDevice(LIMIT)));
         }
     }
 }

@@ -8,17 +8,13 @@ import picocli.CommandLine.Option;
 /// `pgwatchdog az`.
 @Command(
         name = "az",
-        mixinStandardHelpOptions = true,
         description = "Checks the state of an AWS Availability Zone.",
-        synopsisSubcommandLabel = "COMMAND",
         subcommands = AzCommand.Check.class,
-        footerHeading = "%nExamples:%n",
         footer = {"  pgwatchdog az check --az ap-northeast-1a"})
 final class AzCommand extends CommandGroup {
     /// `az check`.
     @Command(
             name = "check",
-            mixinStandardHelpOptions = true,
             description = {
                 "Checks the state that AWS reports for an Availability Zone.",
                 "The exit code is 0 for the states available, information and constrained, 8 for"
@@ -27,7 +23,6 @@ final class AzCommand extends CommandGroup {
                 "The state comes from the AWS control plane. A zone can be unreachable and still"
                         + " be reported as available."
             },
-            footerHeading = "%nExamples:%n",
             footer = {
                 "  pgwatchdog az check --az ap-northeast-1a",
                 "  pgwatchdog az check --az apne1-az4 --warn",

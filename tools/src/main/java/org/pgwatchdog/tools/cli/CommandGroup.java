@@ -1,20 +1,14 @@
 package org.pgwatchdog.tools.cli;
 
-import org.jspecify.annotations.Nullable;
-import picocli.CommandLine;
-import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Spec;
+import picocli.CommandLine.Command;
 
 /// A command that only groups subcommands.
-abstract class CommandGroup implements Runnable {
-    @Spec private @Nullable CommandSpec spec;
-
+@Command(synopsisSubcommandLabel = "COMMAND")
+abstract class CommandGroup extends BaseCommand {
     @Override
-    public final void run() {
-        if (spec != null) {
-            throw new CommandLine.ParameterException(
-                    spec.commandLine(),
-                    "a command is missing: " + String.join(", ", spec.subcommands().keySet()));
-        }
+    public final Integer call() {
+        throw usageError(
+                "a command is missing: "
+                        + String.join(", ", commandLine().getSubcommands().keySet()));
     }
 }

@@ -10,7 +10,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import org.pgwatchdog.bridge.conf.ConfConversion;
 import org.pgwatchdog.bridge.conf.ConfProblem;
@@ -21,15 +20,12 @@ import org.pgwatchdog.bridge.conf.WatchdogSettings;
 import org.pgwatchdog.command.files.DurableFiles;
 import org.pgwatchdog.command.files.FileMetadata;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /// `pgwatchdog convert-config`.
 @Command(
         name = "convert-config",
-        mixinStandardHelpOptions = true,
         description = {
             "Converts a pgpool.conf of Pgpool-II 3.2 to 4.1 to the format of 4.2 and later.",
             "With --from 4.2, it explicitly sets the defaults of 4.2 that changed in 4.3.",
@@ -40,12 +36,11 @@ import picocli.CommandLine.Spec;
             "Exit codes: 0 success, 1 the result was not written or is not usable yet, 2 OLD"
                     + " cannot be converted."
         },
-        footerHeading = "%nExamples:%n",
         footer = {
             "  pgwatchdog convert-config /etc/pgpool2/pgpool.conf > pgpool-4.conf",
             "  pgwatchdog convert-config pgpool.conf -o pgpool-4.conf --node-id 1"
         })
-final class ConvertConfigCommand implements Callable<Integer> {
+final class ConvertConfigCommand extends BaseCommand {
     @Parameters(
             paramLabel = "OLD",
             description = "The configuration file to convert. It is not modified.")
@@ -75,8 +70,6 @@ final class ConvertConfigCommand implements Callable<Integer> {
                             + " are set explicitly.")
     private String release = "";
 
-    @Spec private @Nullable CommandSpec spec;
-
     @Override
     public Integer call() throws Exception {
         Path file = Objects.requireNonNull(old);
@@ -103,12 +96,14 @@ final class ConvertConfigCommand implements Callable<Integer> {
 
     /// Prints what was changed and what the operator must still do.
     private void tell(Path file, ConversionResult.Converted converted) {
-        converted.changes().forEach(change -> say(change.toString()));
+        converted.changes().forEach(change -> printMessage(change.toString()));
         if (converted.release() == OldRelease.V4_2) {
-            say(file + ": now has the same meaning for 4.2, for later releases and for pgwatchdog");
+            printMessage(
+                    file
+                            + ": now has the same meaning for 4.2, for later releases and for pgwatchdog");
             return;
         }
-        say(
+        printMessage(
                 file
                         + ": converted from the parameter names of "
                         + converted.release()
@@ -116,7 +111,7 @@ final class ConvertConfigCommand implements Callable<Integer> {
                         + "; the nodes are "
                         + ConfConversion.numbered(converted.nodes())
                         + "; these numbers must be the same on all nodes");
-        say(
+        printMessage(
                 file
                         + ": write "
                         + nodeId
@@ -130,8 +125,8 @@ final class ConvertConfigCommand implements Callable<Integer> {
         return switch (WatchdogSettings.load(List.of(written), OptionalInt.of(nodeId))) {
             case SettingsResult.Loaded _ -> 0;
             case SettingsResult.Invalid(List<ConfProblem> problems) -> {
-                problems.forEach(problem -> say(problem.toString()));
-                say(
+                problems.forEach(problem -> printMessage(problem.toString()));
+                printMessage(
                         written
                                 + " was written, but is not usable yet: correct the lines listed above");
                 yield Commands.FAILED;
@@ -140,7 +135,7 @@ final class ConvertConfigCommand implements Callable<Integer> {
     }
 
     private void print(byte[] content) throws IOException {
-        var out = Objects.requireNonNull(spec).commandLine().getOut();
+        var out = commandLine().getOut();
         try {
             out.print(StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(content)));
         } catch (CharacterCodingException notUtf8) {
@@ -166,11 +161,5 @@ final class ConvertConfigCommand implements Callable<Integer> {
             throw new IOException(
                     file + " cannot be written: " + failed.getClass().getSimpleName(), failed);
         }
-    }
-
-    private void say(String line) {
-        var err = Objects.requireNonNull(spec).commandLine().getErr();
-        err.println(line);
-        err.flush();
     }
 }

@@ -13,7 +13,6 @@ import picocli.CommandLine.Parameters;
 /// `pgwatchdog database`: the steps of `manage_replication`, for operators and scripts.
 @Command(
         name = "database",
-        mixinStandardHelpOptions = true,
         description = {
             "Manages the PostgreSQL servers: changes the primary or the configuration, or returns a standby to service.",
             "With manage_replication = on, the running daemons perform the operation, and you can"
@@ -21,7 +20,6 @@ import picocli.CommandLine.Parameters;
                     + " itself and must be run as the operating system user of PostgreSQL. It then"
                     + " connects to the servers on other hosts as replication_user."
         },
-        synopsisSubcommandLabel = "COMMAND",
         subcommands = {
             DatabaseCommand.Switchover.class,
             RestartCommand.class,
@@ -33,7 +31,6 @@ import picocli.CommandLine.Parameters;
             ConfigureCommand.Reset.class,
             ConfigureCommand.ApplyRules.class
         },
-        footerHeading = "%nExamples:%n",
         footer = {
             "  pgwatchdog database switchover    # before you reboot the primary's host",
             "  pgwatchdog database copy pg3      # create a standby on an empty host"

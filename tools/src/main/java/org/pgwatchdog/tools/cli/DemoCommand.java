@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.net.URISyntaxException;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.concurrent.Callable;
 import org.pgwatchdog.tools.demo.Demo;
 import org.pgwatchdog.tools.demo.DemoVariant;
 import org.pgwatchdog.tools.demo.StandInProgram;
@@ -14,7 +13,6 @@ import picocli.CommandLine.Option;
 /// `pgwatchdog demo`.
 @Command(
         name = "demo",
-        mixinStandardHelpOptions = true,
         description = {
             "Demonstrates a takeover and a failover on this machine.",
             "The demo starts three real nodes and three real PostgreSQL servers, and causes"
@@ -24,9 +22,8 @@ import picocli.CommandLine.Option;
             "With --aws, the virtual IP is a route in a simulated AWS.",
             "The simulation is available only in the source tree."
         },
-        footerHeading = "%nExamples:%n",
         footer = {"  pgwatchdog demo", "  pgwatchdog demo --aws", "  pgwatchdog demo --stay"})
-final class DemoCommand implements Callable<Integer> {
+final class DemoCommand extends BaseCommand {
     @Option(
             names = "--stay",
             description = "Leave the cluster running afterwards, until interrupted.")

@@ -12,15 +12,12 @@ import picocli.CommandLine.Option;
 /// `pgwatchdog dns`.
 @Command(
         name = "dns",
-        mixinStandardHelpOptions = true,
         description = {
             "Sets, deletes or checks a DNS record in Route 53.",
             "Use it for scripts and repairs. With vip_method = 'aws_route53', the daemon does this"
                     + " automatically."
         },
-        synopsisSubcommandLabel = "COMMAND",
         subcommands = {DnsCommand.Upsert.class, DnsCommand.Delete.class, DnsCommand.Check.class},
-        footerHeading = "%nExamples:%n",
         footer = {
             "  pgwatchdog dns upsert --zone Z0123456789ABC \\",
             "      --record db.example.internal --address 10.0.1.11",
@@ -34,10 +31,8 @@ final class DnsCommand extends CommandGroup {
     /// `dns upsert`.
     @Command(
             name = "upsert",
-            mixinStandardHelpOptions = true,
             description =
                     "Sets the record to the address, and creates the record if it does not exist.",
-            footerHeading = "%nExamples:%n",
             footer = {
                 "  pgwatchdog dns upsert --zone Z0123456789ABC \\",
                 "      --record db.example.internal --address 10.0.1.11 --ttl 10",
@@ -73,13 +68,11 @@ final class DnsCommand extends CommandGroup {
     /// `dns delete`.
     @Command(
             name = "delete",
-            mixinStandardHelpOptions = true,
             description = {
                 "Deletes the record if it has the given address.",
                 "A record with another address belongs to another node. It is not deleted, and the"
                         + " exit code is 0."
             },
-            footerHeading = "%nExamples:%n",
             footer = {
                 "  pgwatchdog dns delete --zone Z0123456789ABC \\",
                 "      --record db.example.internal --address 10.0.1.11"
@@ -97,14 +90,12 @@ final class DnsCommand extends CommandGroup {
     /// `dns check`.
     @Command(
             name = "check",
-            mixinStandardHelpOptions = true,
             description = {
                 "Checks that the record has the given address, and that its name resolves to that"
                         + " address.",
                 "Exit codes: 7 no record, 8 the record has another address, 9 the name does not"
                         + " resolve, 10 the name resolves to another address."
             },
-            footerHeading = "%nExamples:%n",
             footer = {
                 "  pgwatchdog dns check --zone Z0123456789ABC \\",
                 "      --record db.example.internal --address 10.0.1.11",

@@ -7,11 +7,8 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 import org.pgwatchdog.bridge.conf.ConfProblem;
 import org.pgwatchdog.bridge.conf.SettingsResult;
 import org.pgwatchdog.bridge.conf.WatchdogSettings;
@@ -34,14 +31,11 @@ import org.pgwatchdog.tools.doctor.host.FirewallCheck;
 import org.pgwatchdog.tools.doctor.host.NodeSubject;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 /// `pgwatchdog doctor`.
 @Command(
         name = "doctor",
-        mixinStandardHelpOptions = true,
         description = {
             "Checks whether this node could take over, and explains how to fix each problem.",
             "Run it on every node. It takes less than 10 seconds and checks files, programs,"
@@ -55,7 +49,6 @@ import picocli.CommandLine.Spec;
                     + " For AWS checks, the column CODE shows the exit code that pgwatchdog route,"
                     + " eip, dns or az would return (5 to 11 or 99, plus 100 for a warning)."
         },
-        footerHeading = "%nExamples:%n",
         footer = {
             "  pgwatchdog doctor",
             "  pgwatchdog doctor -f pgpool.conf -f pgwatchdog.conf --fix",
@@ -64,7 +57,7 @@ import picocli.CommandLine.Spec;
             "Exit codes: 0 no check failed, 1 a check failed, 2 invalid usage or",
             "configuration."
         })
-final class DoctorCommand implements Callable<Integer> {
+final class DoctorCommand extends BaseCommand {
     private static final String EXAMINER = "examiner";
 
     @Mixin private ConfigFiles config = new ConfigFiles();
@@ -78,8 +71,6 @@ final class DoctorCommand implements Callable<Integer> {
 
     @Option(names = "--json", description = "Print the results as one line of JSON.")
     private boolean json;
-
-    @Spec private @Nullable CommandSpec spec;
 
     private boolean checkedByDaemon;
 
@@ -100,12 +91,12 @@ final class DoctorCommand implements Callable<Integer> {
                                 ? ClusterHosts.find(
                                         LocalDaemon.of(settings).socket(), config.files())
                                 : ClusterHosts.of(settings));
-        var out = Objects.requireNonNull(spec).commandLine().getOut();
-        out.println(
-                json
-                        ? report.json()
-                        : hosts.label(report.table(Duration.ofNanos(System.nanoTime() - start))));
-        out.flush();
+        int _ =
+                print(
+                        json
+                                ? report.json()
+                                : hosts.label(
+                                        report.table(Duration.ofNanos(System.nanoTime() - start))));
         return report.passed() ? 0 : Commands.FAILED;
     }
 

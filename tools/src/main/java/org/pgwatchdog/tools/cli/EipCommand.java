@@ -10,19 +10,16 @@ import picocli.CommandLine.Option;
 /// `pgwatchdog eip`.
 @Command(
         name = "eip",
-        mixinStandardHelpOptions = true,
         description = {
             "Associates, disassociates or checks an AWS Elastic IP address.",
             "Use it for scripts and repairs. With vip_method = 'aws_eip', the daemon does this"
                     + " automatically."
         },
-        synopsisSubcommandLabel = "COMMAND",
         subcommands = {
             EipCommand.Associate.class,
             EipCommand.Disassociate.class,
             EipCommand.Check.class
         },
-        footerHeading = "%nExamples:%n",
         footer = {
             "  pgwatchdog eip associate --eni eni-0b12345678 --allocation eipalloc-0c12345678",
             "  pgwatchdog eip check",
@@ -69,14 +66,12 @@ final class EipCommand extends CommandGroup {
     /// `eip associate`.
     @Command(
             name = "associate",
-            mixinStandardHelpOptions = true,
             description = {
                 "Associates the Elastic IP with a network interface, even if it is associated with"
                         + " another one.",
                 "If the association already exists, nothing is changed, because AWS may charge for"
                         + " each remapping."
             },
-            footerHeading = "%nExamples:%n",
             footer = {
                 "  pgwatchdog eip associate --eni eni-0b12345678 --allocation eipalloc-0c12345678",
                 "  pgwatchdog eip associate \\",
@@ -95,13 +90,11 @@ final class EipCommand extends CommandGroup {
     /// `eip disassociate`.
     @Command(
             name = "disassociate",
-            mixinStandardHelpOptions = true,
             description = {
                 "Disassociates the Elastic IP if it is associated with the given network"
                         + " interface.",
                 "An association with another interface is not changed, and the exit code is 0."
             },
-            footerHeading = "%nExamples:%n",
             footer = {
                 "  pgwatchdog eip disassociate --allocation eipalloc-0c12345678",
                 "  pgwatchdog eip disassociate --allocation eipalloc-0c12345678 \\",
@@ -120,12 +113,10 @@ final class EipCommand extends CommandGroup {
     /// `eip check`.
     @Command(
             name = "check",
-            mixinStandardHelpOptions = true,
             description = {
                 "Checks that the Elastic IP is associated with the network interface.",
                 "Exit codes: 7 not associated, 8 associated with another network interface."
             },
-            footerHeading = "%nExamples:%n",
             footer = {
                 "  pgwatchdog eip check --allocation eipalloc-0c12345678 --eni eni-0b12345678",
                 "  pgwatchdog eip check --json"

@@ -4,9 +4,7 @@ import java.net.InetAddress;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import org.pgwatchdog.bridge.conf.AwsSettings;
 import org.pgwatchdog.bridge.conf.WatchdogSettings;
@@ -21,14 +19,11 @@ import org.pgwatchdog.vip.aws.iam.LeastPolicy;
 import org.pgwatchdog.vip.aws.iam.PolicyStatement;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 /// `pgwatchdog iam-policy`.
 @Command(
         name = "iam-policy",
-        mixinStandardHelpOptions = true,
         description = {
             "Prints the least-privilege IAM policy for a configuration, as JSON.",
             "The policy covers the AWS methods in vip_method and the witness_store. Attach it to"
@@ -37,7 +32,6 @@ import picocli.CommandLine.Spec;
                     + " determined, the policy contains '*' in its place, and a message reports"
                     + " this."
         },
-        footerHeading = "%nExamples:%n",
         footer = {
             "  pgwatchdog iam-policy > policy.json",
             "  pgwatchdog iam-policy -f pgpool.conf --region ap-northeast-1 \\",
@@ -48,7 +42,7 @@ import picocli.CommandLine.Spec;
             "Exit codes: 0 success, 2 invalid usage or configuration, or no AWS method is",
             "configured."
         })
-final class IamPolicyCommand implements Callable<Integer> {
+final class IamPolicyCommand extends BaseCommand {
     /// Time limit for the instance metadata, which answer at once or not at all.
     private static final Duration LIMIT = Duration.ofMillis(1500);
 
@@ -97,8 +91,6 @@ final class IamPolicyCommand implements Callable<Integer> {
             description = "The customer managed KMS key that encrypts the bucket of witness_store.")
     private @Nullable String witnessKey;
 
-    @Spec private @Nullable CommandSpec spec;
-
     @Override
     public Integer call() throws Exception {
         if (account != null) {
@@ -139,10 +131,7 @@ final class IamPolicyCommand implements Callable<Integer> {
             statements.add(policy.ofDoctor(!aws.availabilityZone().isEmpty()));
             policy.ofDoctorsFix().ifPresent(statements::add);
         }
-        var out = Objects.requireNonNull(spec).commandLine().getOut();
-        out.println(PolicyJson.document(statements));
-        out.flush();
-        return 0;
+        return print(PolicyJson.document(statements));
     }
 
     /// The statements that the primary address needs in addition to those of the virtual IP.
@@ -269,8 +258,6 @@ final class IamPolicyCommand implements Callable<Integer> {
     }
 
     private void comment(String text) {
-        var err = Objects.requireNonNull(spec).commandLine().getErr();
-        err.println("pgwatchdog iam-policy: " + text);
-        err.flush();
+        printMessage("pgwatchdog iam-policy: " + text);
     }
 }

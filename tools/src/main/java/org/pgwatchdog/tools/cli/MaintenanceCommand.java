@@ -7,16 +7,13 @@ import picocli.CommandLine.Option;
 /// `pgwatchdog maintenance`.
 @Command(
         name = "maintenance",
-        mixinStandardHelpOptions = true,
         description = {
             "Turns maintenance mode on or off in the whole cluster.",
             "In this mode, pgwatchdog does not promote, start, stop, rewind or fence PostgreSQL, so you can do that"
                     + " yourself. The virtual IP still moves, and backends are still detached and attached. The mode"
                     + " requires manage_replication = on, and lasts across restarts (docs/operate/maintenance.md)."
         },
-        synopsisSubcommandLabel = "COMMAND",
         subcommands = {MaintenanceCommand.On.class, MaintenanceCommand.Off.class},
-        footerHeading = "%nExamples:%n",
         footer = {"  pgwatchdog maintenance on", "  pgwatchdog maintenance off"})
 final class MaintenanceCommand extends CommandGroup {
     /// `pgwatchdog maintenance on`.

@@ -23,14 +23,11 @@ import picocli.CommandLine.Parameters;
 /// `pgwatchdog node`.
 @Command(
         name = "node",
-        mixinStandardHelpOptions = true,
         description = {
             "Removes a host from the cluster, or updates the files of this host.",
             "To add a host, run pgwatchdog setup --join --via HOST on it (docs/operate/hosts.md)."
         },
-        synopsisSubcommandLabel = "COMMAND",
         subcommands = {NodeCommand.Remove.class, NodeCommand.UpdateFiles.class},
-        footerHeading = "%nExamples:%n",
         footer = "  pgwatchdog node remove pg3")
 final class NodeCommand extends CommandGroup {
     /// `pgwatchdog node remove`.

@@ -23,11 +23,8 @@ final class PauseCommand extends DaemonCommand {
     public Integer call() throws Exception {
         int exitCode = print(daemon.ask(new ControlRequest.Pause(true)));
         if (exitCode == 0) {
-            commandLine()
-                    .getErr()
-                    .format(
-                            "note: a pause does not prevent a failover of PostgreSQL; with manage_replication, pgwatchdog maintenance on does%n")
-                    .flush();
+            printMessage(
+                    "note: a pause does not prevent a failover of PostgreSQL; with manage_replication, pgwatchdog maintenance on does");
         }
         return exitCode;
     }

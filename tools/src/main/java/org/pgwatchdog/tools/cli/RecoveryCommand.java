@@ -4,7 +4,6 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.pgwatchdog.core.message.RecoveryPhase;
 import org.pgwatchdog.daemon.control.ControlRequest;
-import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -54,8 +53,7 @@ final class RecoveryCommand extends DaemonCommand {
     public Integer call() throws Exception {
         boolean begins = Objects.requireNonNull(action) == Action.begin;
         if (begins && force) {
-            throw new CommandLine.ParameterException(
-                    commandLine(), "--force can only be used with end");
+            throw usageError("--force can only be used with end");
         }
         RecoveryPhase phase = begins ? RecoveryPhase.START : RecoveryPhase.END;
         return print(daemon.ask(new ControlRequest.Recovery(phase, force)));

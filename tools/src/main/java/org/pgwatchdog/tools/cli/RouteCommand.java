@@ -9,20 +9,17 @@ import picocli.CommandLine.Option;
 /// `pgwatchdog route`.
 @Command(
         name = "route",
-        mixinStandardHelpOptions = true,
         description = {
             "Sets, shows, checks or deletes the route to the virtual IP in AWS route tables.",
             "Use it for scripts and repairs. With vip_method = 'aws_route_table', the daemon does"
                     + " this automatically."
         },
-        synopsisSubcommandLabel = "COMMAND",
         subcommands = {
             RouteCommand.Replace.class,
             RouteCommand.Show.class,
             RouteCommand.Check.class,
             RouteCommand.Delete.class
         },
-        footerHeading = "%nExamples:%n",
         footer = {
             "  pgwatchdog route replace --vpc vpc-0a12345678 --vip 20.0.0.50 \\",
             "      --eni eni-0b12345678",
@@ -37,14 +34,12 @@ final class RouteCommand extends CommandGroup {
     /// `route replace`.
     @Command(
             name = "replace",
-            mixinStandardHelpOptions = true,
             description = {
                 "Points the route to a network interface in all route tables, and verifies the"
                         + " result.",
                 "The tables are updated concurrently, and one line is printed for each. If the"
                         + " update of one table fails, the other tables are still updated."
             },
-            footerHeading = "%nExamples:%n",
             footer = {
                 "  pgwatchdog route replace --tables rtb-0a12345678,rtb-0b12345678 \\",
                 "      --vip 20.0.0.50 --eni eni-0c12345678",
@@ -73,9 +68,7 @@ final class RouteCommand extends CommandGroup {
     /// `route show`.
     @Command(
             name = "show",
-            mixinStandardHelpOptions = true,
             description = "Shows the target of the route to the virtual IP in each route table.",
-            footerHeading = "%nExamples:%n",
             footer = {
                 "  pgwatchdog route show --vpc vpc-0a12345678 --vip 20.0.0.50",
                 "  pgwatchdog route show --json"
@@ -99,14 +92,12 @@ final class RouteCommand extends CommandGroup {
     /// `route check`.
     @Command(
             name = "check",
-            mixinStandardHelpOptions = true,
             description = {
                 "Checks that every route table points to the network interface, and that the"
                         + " interface accepts the traffic.",
                 "The exit code is 8 if a route has another target, is a blackhole route or is"
                         + " missing."
             },
-            footerHeading = "%nExamples:%n",
             footer = {
                 "  pgwatchdog route check --vpc vpc-0a12345678 --vip 20.0.0.50 \\",
                 "      --eni eni-0b12345678",
@@ -128,13 +119,11 @@ final class RouteCommand extends CommandGroup {
     /// `route delete`.
     @Command(
             name = "delete",
-            mixinStandardHelpOptions = true,
             description = {
                 "Deletes the route from the tables in which it points to the network interface.",
                 "A route with another target belongs to another node. It is not deleted, and the"
                         + " exit code is 0."
             },
-            footerHeading = "%nExamples:%n",
             footer = {
                 "  pgwatchdog route delete --tables rtb-0a12345678 --vip 20.0.0.50 \\",
                 "      --eni eni-0c12345678",

@@ -4,9 +4,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import org.pgwatchdog.replication.membership.MembersText;
 import org.pgwatchdog.tools.setup.AccessRequest;
@@ -16,17 +14,13 @@ import org.pgwatchdog.tools.setup.Setup;
 import org.pgwatchdog.tools.setup.SetupPlan;
 import org.pgwatchdog.tools.setup.SetupRefusal;
 import org.pgwatchdog.tools.setup.SetupRequest;
-import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 /// `pgwatchdog setup`.
 @Command(
         name = "setup",
-        mixinStandardHelpOptions = true,
         description = {
             "Configures pgwatchdog for the Pgpool-II on this host.",
             "Run it first on each host. It reads pgpool.conf, writes the missing settings to"
@@ -40,7 +34,6 @@ import picocli.CommandLine.Spec;
             "Exit codes: 0 the service can start, 1 the files were not written, 2 something is"
                     + " missing or invalid."
         },
-        footerHeading = "%nExamples:%n",
         footer = {
             "  pgwatchdog setup --dry-run",
             "  pgwatchdog setup --edit-pgpool",
@@ -50,7 +43,7 @@ import picocli.CommandLine.Spec;
             "  pgwatchdog setup --join --via pg1 --authkey",
             "  pgwatchdog setup --vip 192.168.255.10 --vip-method aws_route_table --edit-aws"
         })
-final class SetupCommand implements Callable<Integer> {
+final class SetupCommand extends BaseCommand {
     @Option(
             names = {"-f", "--file"},
             paramLabel = "FILE",
@@ -235,11 +228,9 @@ final class SetupCommand implements Callable<Integer> {
                             + " prepare an image; default: /.")
     private Path root = Path.of("/");
 
-    @Spec private @Nullable CommandSpec spec;
-
     @Override
     public Integer call() throws Exception {
-        var out = Objects.requireNonNull(spec).commandLine().getOut();
+        var out = commandLine().getOut();
         SetupPlan plan;
         try {
             plan = Setup.plan(request(), isDryRun);
@@ -259,39 +250,33 @@ final class SetupCommand implements Callable<Integer> {
     /// An empty line from a pipe is refused as an empty key. Otherwise a script with an unset variable would give each host
     /// a different key.
     private Optional<String> key() throws IOException {
-        CommandLine line = Objects.requireNonNull(spec).commandLine();
         if (key != null && generatesKey) {
-            throw new CommandLine.ParameterException(
-                    line, "give either --authkey or --generate-authkey");
+            throw usageError("give either --authkey or --generate-authkey");
         }
         if (!KeyPrompt.ASK.equals(key)) {
             return Optional.ofNullable(key);
         }
         boolean mayGenerate = Terminal.isThere() && !joins;
         String hint = mayGenerate ? " (on the first host, press Enter to generate one)" : "";
-        Optional<String> answer = KeyPrompt.read("Key of the cluster" + hint, line.getErr());
+        Optional<String> answer =
+                KeyPrompt.read("Key of the cluster" + hint, commandLine().getErr());
         generatesKey = mayGenerate && answer.filter(String::isEmpty).isPresent();
         return generatesKey ? Optional.empty() : Optional.of(answer.orElse(""));
     }
 
     private SetupRequest request() throws IOException, SetupRefusal {
         if (joins && primary != null) {
-            throw new CommandLine.ParameterException(
-                    Objects.requireNonNull(spec).commandLine(), "give either --primary or --join");
+            throw usageError("give either --primary or --join");
         }
         if (primary == null && !joins && (asynchronous || balancesLoad)) {
-            throw new CommandLine.ParameterException(
-                    Objects.requireNonNull(spec).commandLine(),
+            throw usageError(
                     "--asynchronous and --load-balance are for a new cluster, and need --primary or --join");
         }
         if (via != null && (!joins || !nodes.isEmpty())) {
-            throw new CommandLine.ParameterException(
-                    Objects.requireNonNull(spec).commandLine(),
-                    "--via needs --join, and takes the place of --nodes");
+            throw usageError("--via needs --join, and takes the place of --nodes");
         }
         if (!site.isEmpty() && (via == null || !MembersText.isValidSite(site))) {
-            throw new CommandLine.ParameterException(
-                    Objects.requireNonNull(spec).commandLine(),
+            throw usageError(
                     "--site needs --via, and a name of up to 32 lower-case letters, digits, hyphens and underscores");
         }
         MethodRequest methodRequest = method.request();

@@ -6,24 +6,19 @@ import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.Arrays;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
-import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.pgwatchdog.simulator.Profile;
 import org.pgwatchdog.simulator.Simulation;
 import org.pgwatchdog.simulator.SimulationOptions;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 /// `pgwatchdog simulate`.
 @Command(
         name = "simulate",
-        mixinStandardHelpOptions = true,
         description = {
             "Simulates a cluster with faults, and checks that no safety rule is violated.",
             "This command is for developers and does not access a real cluster. The same seed and"
@@ -31,7 +26,6 @@ import picocli.CommandLine.Spec;
             "With --replay, it replays a file written by pgwatchdog dump and compares the"
                     + " decisions with the recorded ones."
         },
-        footerHeading = "%nExamples:%n",
         footer = {
             "  pgwatchdog simulate",
             "  pgwatchdog simulate --nodes 5 --seed 42 --hours 2 --profile minority-cut",
@@ -40,7 +34,7 @@ import picocli.CommandLine.Spec;
             "Exit codes: 0 no rule was violated, or the replayed decisions match;",
             "1 a violation, a mismatch or a failure; 2 invalid usage."
         })
-final class SimulateCommand implements Callable<Integer> {
+final class SimulateCommand extends BaseCommand {
     @Option(
             names = "--nodes",
             paramLabel = "N",
@@ -84,8 +78,6 @@ final class SimulateCommand implements Callable<Integer> {
                             + " be combined with other options.")
     private @Nullable Path replay;
 
-    @Spec private @Nullable CommandSpec spec;
-
     @Override
     public Integer call() throws BadConfiguration, IOException {
         if (replay != null) {
@@ -117,10 +109,8 @@ final class SimulateCommand implements Callable<Integer> {
             throw new BadConfiguration(
                     "pgwatchdog simulate: --replay cannot be combined with other options");
         }
-        var out = Objects.requireNonNull(spec).commandLine().getOut();
         ReplayReport report = ReplayReport.of(file);
-        out.println(report.text());
-        out.flush();
+        int _ = print(report.text());
         return report.same() ? 0 : Commands.FAILED;
     }
 

@@ -16,14 +16,11 @@ import picocli.CommandLine.Parameters;
 /// `pgwatchdog site`.
 @Command(
         name = "site",
-        mixinStandardHelpOptions = true,
         description = {
             "Moves the cluster to another site.",
             "To add a host at another site, run pgwatchdog setup --join --via HOST --site NAME on it (docs/failover/sites.md)."
         },
-        synopsisSubcommandLabel = "COMMAND",
         subcommands = SiteCommand.Switchover.class,
-        footerHeading = "%nExamples:%n",
         footer = "  pgwatchdog site switchover west")
 final class SiteCommand extends CommandGroup {
     /// `pgwatchdog site switchover`.

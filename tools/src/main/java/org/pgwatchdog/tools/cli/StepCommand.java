@@ -1,23 +1,16 @@
 package org.pgwatchdog.tools.cli;
 
 import java.time.Duration;
-import java.util.Objects;
-import java.util.concurrent.Callable;
 import java.util.function.Function;
-import org.jspecify.annotations.Nullable;
 import org.pgwatchdog.tools.cli.StepOutput.Severity;
 import org.pgwatchdog.vip.aws.AwsSteps;
 import org.pgwatchdog.vip.aws.StepReport;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Spec;
 
 /// A command that makes one single step in AWS. It validates all options, makes the step within its time limit, and
 /// prints the result.
-abstract class StepCommand implements Callable<Integer> {
+abstract class StepCommand extends BaseCommand {
     @Mixin private AwsOptions aws = new AwsOptions();
-
-    @Spec private @Nullable CommandSpec spec;
 
     /// A step whose options are valid.
     ///
@@ -75,6 +68,6 @@ abstract class StepCommand implements Callable<Integer> {
                                 }
                             });
         }
-        return new StepOutput(Objects.requireNonNull(spec), aws.json(), severity).print(report);
+        return new StepOutput(commandLine().getCommandSpec(), aws.json(), severity).print(report);
     }
 }

@@ -2,14 +2,11 @@ package org.pgwatchdog.tools.cli;
 
 import java.io.IOException;
 import java.util.List;
-import java.util.Objects;
-import org.jspecify.annotations.Nullable;
 import org.pgwatchdog.bridge.conf.WatchdogSettings;
 import org.pgwatchdog.daemon.wiring.StartupFailure;
 import org.pgwatchdog.daemon.wiring.VipWiring;
 import org.pgwatchdog.vip.ConfigProblem;
 import org.pgwatchdog.vip.VipOutcome;
-import picocli.CommandLine.Model.CommandSpec;
 
 /// Gives access to the configured virtual IP for commands that work without a daemon, and prints their results.
 final class VipAccess {
@@ -38,21 +35,14 @@ final class VipAccess {
         }
     }
 
-    /// Prints a success, and returns its exit code.
+    /// The text of a success.
     ///
     /// @throws IOException if it is a failure
-    static int report(@Nullable CommandSpec spec, VipOutcome outcome) throws IOException {
+    static String successText(VipOutcome outcome) throws IOException {
         if (!outcome.succeeded()) {
             throw new IOException(outcome.detail());
         }
-        return say(spec, outcome.detail());
-    }
-
-    static int say(@Nullable CommandSpec spec, String text) {
-        var out = Objects.requireNonNull(spec).commandLine().getOut();
-        out.println(text);
-        out.flush();
-        return 0;
+        return outcome.detail();
     }
 
     private static List<String> fatalTextsOf(VipWiring wiring) {

@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import org.pgwatchdog.bridge.conf.WatchdogSettings;
 import org.pgwatchdog.bridge.conf.WatchdogSettings.VipMethod;
@@ -18,15 +17,12 @@ import org.pgwatchdog.vip.VirtualIp;
 import org.pgwatchdog.vip.aws.StepReport;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /// `pgwatchdog vip`: controls the configured virtual IP by hand, without the daemon.
 @Command(
         name = "vip",
-        mixinStandardHelpOptions = true,
         description = {
             "Assigns, releases or shows the configured virtual IP on this host, without the"
                     + " daemon.",
@@ -35,7 +31,6 @@ import picocli.CommandLine.Spec;
                     + " not run. The command refuses a change that a running daemon would undo."
                     + " With an AWS method, status also queries AWS."
         },
-        footerHeading = "%nExamples:%n",
         footer = {
             "  pgwatchdog vip status",
             "  pgwatchdog vip down",
@@ -44,7 +39,7 @@ import picocli.CommandLine.Spec;
             "refused, 2 invalid usage or configuration. With an AWS method, status also",
             "uses the exit codes of pgwatchdog route, eip and dns."
         })
-final class VipCommand implements Callable<Integer> {
+final class VipCommand extends BaseCommand {
     /// The number of commands per action, each with its own `vip_command_timeout`: address, arping, pings.
     private static final int COMMANDS = 4;
 
@@ -73,8 +68,6 @@ final class VipCommand implements Callable<Integer> {
     @Option(names = "--json", description = "Print the status as one line of JSON.")
     private boolean json;
 
-    @Spec private @Nullable CommandSpec spec;
-
     @Override
     public Integer call() throws Exception {
         // Still as root, who can ask a daemon of any user.
@@ -95,18 +88,17 @@ final class VipCommand implements Callable<Integer> {
         return switch (Objects.requireNonNull(action)) {
             case up -> {
                 daemon.mayRaise(force);
-                yield VipAccess.report(spec, raised(wiring.vip(), limit));
+                yield print(VipAccess.successText(raised(wiring.vip(), limit)));
             }
             case down -> {
                 daemon.mayDrop(force);
                 Optional<Duration> stays = stays(settings);
                 yield stays.isPresent() && !force
-                        ? VipAccess.say(
-                                spec,
+                        ? print(
                                 "the daemon is being restarted, so the virtual IP stays here for "
                                         + stays.get().toMillis()
                                         + " ms at most")
-                        : VipAccess.report(spec, released(wiring, aws, limit));
+                        : print(VipAccess.successText(released(wiring, aws, limit)));
             }
             case status -> status(settings, wiring, aws);
         };
@@ -169,7 +161,7 @@ final class VipCommand implements Callable<Integer> {
                             });
             all = all.and(there);
         }
-        return new StepOutput(Objects.requireNonNull(spec), json, Severity.ERROR).print(all);
+        return new StepOutput(commandLine().getCommandSpec(), json, Severity.ERROR).print(all);
     }
 
     private static StepReport onHost(String address, boolean here) {
