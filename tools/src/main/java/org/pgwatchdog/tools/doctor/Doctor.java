@@ -45,7 +45,7 @@ public record Doctor(
         var checks = new ArrayList<>(HostChecks.of(subject, daemon));
         if (!isAws()) {
             checks.add(
-                    Check.of(
+                    new Check(
                             "aws",
                             _ -> CheckFinding.skipped("vip_method has no AWS method").alone()));
             return CheckRun.of(checks, time);

@@ -29,9 +29,9 @@ class DoctorReportTest {
         var report =
                 new DoctorReport(
                         findings(
-                                Check.of("one", _ -> CheckFinding.ok("fine").alone()),
-                                Check.of("two", _ -> CheckFinding.warn(GONE).alone()),
-                                Check.of("three", _ -> CheckFinding.fail("bad", "mend").alone()),
+                                new Check("one", _ -> CheckFinding.ok("fine").alone()),
+                                new Check("two", _ -> CheckFinding.warn(GONE).alone()),
+                                new Check("three", _ -> CheckFinding.fail("bad", "mend").alone()),
                                 Check.when(false, "not here", "four", _ -> List.of())));
         assertThat(report.table(Duration.ofMillis(1234)))
                 .isEqualTo(
@@ -54,8 +54,8 @@ class DoctorReportTest {
         var report =
                 new DoctorReport(
                         findings(
-                                Check.of("one", _ -> CheckFinding.fail(GONE).alone()),
-                                Check.of("two", _ -> CheckFinding.ok("fine").alone())));
+                                new Check("one", _ -> CheckFinding.fail(GONE).alone()),
+                                new Check("two", _ -> CheckFinding.ok("fine").alone())));
         JsonArray array = JsonParser.parseString(report.json()).getAsJsonArray();
         assertThat(DoctorReport.parse(array).json()).isEqualTo(report.json());
         JsonObject first = array.get(0).getAsJsonObject();
@@ -120,7 +120,7 @@ class DoctorReportTest {
         assertThat(
                         new DoctorReport(
                                         findings(
-                                                Check.of(
+                                                new Check(
                                                         "two",
                                                         _ -> CheckFinding.warn(GONE).alone())))
                                 .passed())
@@ -131,12 +131,12 @@ class DoctorReportTest {
     void aBrokenCheckIsAFindingOfOurOwnFault() throws Exception {
         List<CheckFinding> findings =
                 findings(
-                        Check.of(
+                        new Check(
                                 "broken",
                                 _ -> {
                                     throw new IllegalStateException("oops");
                                 }),
-                        Check.of("other", _ -> CheckFinding.ok("fine").alone()));
+                        new Check("other", _ -> CheckFinding.ok("fine").alone()));
         assertThat(findings).hasSize(2);
         assertThat(findings.getFirst().code()).hasValue(99);
         assertThat(findings.getFirst().text()).contains("oops");

@@ -57,47 +57,47 @@ public final class AwsChecks implements AutoCloseable {
         Supplier<Optional<String>> ec2 = scene::blocked;
         Supplier<Optional<String>> ownInterface = scene::interfaceUnknown;
         var checks = new ArrayList<Check>();
-        checks.add(Check.of("aws-metadata", new MetadataCheck(scene)::look));
-        checks.add(Check.of("aws-region", new RegionCheck(scene)::look));
-        checks.add(Check.of("aws-credentials", _ -> new CredentialsCheck(scene).look()));
-        checks.add(Check.of("aws-endpoint", _ -> endpoint.reachable()));
-        checks.add(Check.of("aws-clock", _ -> endpoint.clock()));
-        checks.add(Check.of("aws-interface", unless(ec2, eni::attached)));
+        checks.add(new Check("aws-metadata", new MetadataCheck(scene)::look));
+        checks.add(new Check("aws-region", new RegionCheck(scene)::look));
+        checks.add(new Check("aws-credentials", _ -> new CredentialsCheck(scene).look()));
+        checks.add(new Check("aws-endpoint", _ -> endpoint.reachable()));
+        checks.add(new Check("aws-clock", _ -> endpoint.clock()));
+        checks.add(new Check("aws-interface", unless(ec2, eni::attached)));
         routes.ifPresent(known -> {
             checks.add(
-                    Check.of(
+                    new Check(
                             "aws-source-dest-check",
                             unless(
                                     ownInterface,
                                     () -> eni.sourceDestCheck(known.routes().settings()))));
             var range = new VipRangeCheck(scene, refusals, vip.address().orElseThrow());
-            checks.add(Check.of("aws-vip-range", unless(ec2, range::outside)));
+            checks.add(new Check("aws-vip-range", unless(ec2, range::outside)));
             checks.add(
-                    Check.of(
+                    new Check(
                             "aws-route-tables",
                             unless(() -> ec2.get().or(scene::misplaced), known::look)));
             var coverage = new CoverageCheck(scene, refusals, known);
             checks.add(
-                    Check.of(
+                    new Check(
                             "aws-coverage",
                             unless(() -> ownInterface.get().or(scene::misplaced), coverage::look)));
         });
         if (vip.secondaryAddress()) {
             var range = new VipRangeCheck(scene, refusals, vip.address().orElseThrow());
-            checks.add(Check.of("aws-secondary-range", unless(ownInterface, range::inside)));
+            checks.add(new Check("aws-secondary-range", unless(ownInterface, range::inside)));
         }
         vip.elasticIp()
                 .ifPresent(of -> {
                     var eip = new ElasticIpCheck(scene, refusals, new ElasticIp(of));
-                    checks.add(Check.of("aws-eip", unless(ownInterface, eip::look)));
+                    checks.add(new Check("aws-eip", unless(ownInterface, eip::look)));
                 });
         vip.route53()
                 .ifPresent(of -> {
                     var zone = new HostedZoneCheck(scene, refusals, new HostedRecord(of));
-                    checks.add(Check.of("aws-dns", unless(ec2, zone::look)));
+                    checks.add(new Check("aws-dns", unless(ec2, zone::look)));
                 });
         var rights = new RightsCheck(scene, refusals, routes);
-        checks.add(Check.of("aws-rights", unless(ownInterface, rights::look)));
+        checks.add(new Check("aws-rights", unless(ownInterface, rights::look)));
         var zone = new ZoneCheck(scene, refusals, subject.aws().availabilityZone());
         checks.add(
                 Check.when(
@@ -114,7 +114,7 @@ public final class AwsChecks implements AutoCloseable {
     public List<Check> ofPrimaryAddress() {
         return all().stream()
                 .filter(check -> OF_ADDRESS.contains(check.id()))
-                .map(check -> new Check("primary-" + check.id(), check.notNeeded(), check.body()))
+                .map(check -> new Check("primary-" + check.id(), check.body()))
                 .toList();
     }
 
@@ -130,7 +130,6 @@ public final class AwsChecks implements AutoCloseable {
     private Check patient(Check check) {
         return new Check(
                 check.id(),
-                check.notNeeded(),
                 left ->
                         check.body().look(left).stream()
                                 .map(found -> isLate(found) ? found.asTimeout() : found)

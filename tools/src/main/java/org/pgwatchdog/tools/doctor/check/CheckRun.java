@@ -59,10 +59,7 @@ public final class CheckRun {
         long start = System.nanoTime();
         List<CheckFinding> found;
         try {
-            found =
-                    check.notNeeded().isPresent()
-                            ? CheckFinding.skipped(check.notNeeded().get()).alone()
-                            : check.body().look(time);
+            found = check.body().look(time);
         } catch (RuntimeException broken) { // One failed check must not hide the other results.
             found =
                     CheckFinding.fail(

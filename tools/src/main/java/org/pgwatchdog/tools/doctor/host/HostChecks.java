@@ -29,35 +29,35 @@ public final class HostChecks {
         BridgeSettings bridge = settings.bridge();
         List<Check> host =
                 List.of(
-                        Check.of("configuration", _ -> node.configuration()),
-                        Check.of("node-id", _ -> node.identity()),
-                        Check.of("authkey", _ -> node.key()),
-                        Check.of("directories", _ -> node.directories()),
-                        Check.of("commands", _ -> new CommandsCheck(subject).look()),
+                        new Check("configuration", _ -> node.configuration()),
+                        new Check("node-id", _ -> node.identity()),
+                        new Check("authkey", _ -> node.key()),
+                        new Check("directories", _ -> node.directories()),
+                        new Check("commands", _ -> new CommandsCheck(subject).look()),
                         Check.when(
                                 address.isNeeded(),
                                 "the virtual IP is not assigned to an interface of this host",
                                 "vip-interface",
                                 _ -> address.device()),
-                        Check.of("devices", _ -> new DevicesCheck(subject).look()),
-                        Check.of("privileges", _ -> address.privileges()),
-                        Check.of("sandbox", _ -> new SandboxCheck(subject).look()),
+                        new Check("devices", _ -> new DevicesCheck(subject).look()),
+                        new Check("privileges", _ -> address.privileges()),
+                        new Check("sandbox", _ -> new SandboxCheck(subject).look()),
                         Check.when(
                                 subject.vip().address().isPresent(),
                                 "delegate_ip is empty",
                                 "guard",
                                 _ -> new GuardCheck(subject, VipGuards.ofThisProcess()).look()),
-                        Check.of(
+                        new Check(
                                 "own-ports",
                                 _ -> new OwnPortsCheck(settings, names, daemon).look()),
-                        Check.of("peers", _ -> peers(network, daemon.status())),
+                        new Check("peers", _ -> peers(network, daemon.status())),
                         EncryptionCheck.of(settings, daemon),
                         HeartbeatsCheck.of(settings, daemon),
-                        Check.of("delegate-ip", _ -> new DelegateIpCheck(settings, daemon).look()),
+                        new Check("delegate-ip", _ -> new DelegateIpCheck(settings, daemon).look()),
                         ParametersCheck.of(settings, daemon),
                         WitnessCheck.of(settings),
-                        Check.of("pause", _ -> PauseCheck.finding(daemon.status()).alone()),
-                        Check.of("releases", _ -> new ReleasesCheck(subject, daemon).look()),
+                        new Check("pause", _ -> PauseCheck.finding(daemon.status()).alone()),
+                        new Check("releases", _ -> new ReleasesCheck(subject, daemon).look()),
                         Check.when(
                                 !settings.lifecheck().trustedServers().isEmpty(),
                                 "trusted_servers is empty",
@@ -96,7 +96,7 @@ public final class HostChecks {
         return settings.primaryAddressName().isEmpty()
                 ? List.of()
                 : List.of(
-                        Check.of(
+                        new Check(
                                 "primary-address",
                                 suspended.orElse(
                                         new PrimaryAddressCheck(settings, daemon, local)::look)));
@@ -143,40 +143,33 @@ public final class HostChecks {
                         "primary_fencing is off",
                         "primary-fencing",
                         _ -> new FencingCheck(settings).look()),
-                Check.when(
-                        settings.replication().managed(),
-                        "manage_replication is off",
+                ifManaged(
+                        settings,
                         "replication",
                         suspended.orElse(
                                 new ManagedReplicationCheck(settings, daemon, local)::look)),
-                Check.when(
-                        settings.replication().managed(),
-                        "manage_replication is off",
+                ifManaged(
+                        settings,
                         "standby-host",
                         suspended.orElse(new StandbyHostCheck(settings)::look)),
-                Check.when(
-                        settings.replication().managed(),
-                        "manage_replication is off",
-                        "roles",
-                        suspended.orElse(new RolesCheck(settings, local)::look)),
-                Check.when(
-                        settings.replication().managed(),
-                        "manage_replication is off",
+                ifManaged(
+                        settings, "roles", suspended.orElse(new RolesCheck(settings, local)::look)),
+                ifManaged(
+                        settings,
                         "access-rules",
                         suspended.orElse(_ -> new AccessRulesCheck(subject).look())),
-                Check.when(
-                        settings.replication().managed(),
-                        "manage_replication is off",
-                        "updates",
-                        _ -> new UpdatesCheck(settings).look()),
-                Check.when(
-                        settings.replication().managed(),
-                        "manage_replication is off",
+                ifManaged(settings, "updates", _ -> new UpdatesCheck(settings).look()),
+                ifManaged(
+                        settings,
                         "failover",
                         _ ->
                                 FailoverCheck.findings(
                                         daemon.status(),
                                         settings.failoverLimits(),
                                         settings.synchronous())));
+    }
+
+    private static Check ifManaged(WatchdogSettings settings, String id, Check.Body body) {
+        return Check.when(settings.replication().managed(), "manage_replication is off", id, body);
     }
 }

@@ -17,7 +17,7 @@ final class ParametersCheck {
     private ParametersCheck() {}
 
     static Check of(WatchdogSettings settings, DaemonView daemon) {
-        return Check.of(
+        return new Check(
                 "parameters",
                 _ ->
                         daemon.status().isPresent()
