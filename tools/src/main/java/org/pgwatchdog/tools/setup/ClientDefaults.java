@@ -126,8 +126,7 @@ final class ClientDefaults {
         if (writesCertificate) {
             ServerCertificate made = ServerCertificate.generate("Pgpool-II", names);
             files.add(FileChange.of(key(), made.key(), secret));
-            files.add(
-                    FileChange.of(certificate(), made.certificate(), new FileChange.Access.Open()));
+            files.add(FileChange.open(certificate(), made.certificate()));
         }
         return files;
     }

@@ -1,7 +1,6 @@
 package org.pgwatchdog.tools.setup;
 
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -128,8 +127,7 @@ final class ClientPrerequisites {
                             + refused.get()
                             + ", because an earlier rule applies to that login. Nothing was changed. Put a rule with the method scram-sha-256 for that role in front of it, and run this command again");
         }
-        byte[] content = text.getBytes(StandardCharsets.ISO_8859_1);
-        return new FileChange(file, content, new FileChange.Access.Like(file), true);
+        return FileChange.edited(file, text, file);
     }
 
     /// The actions that leave the [SharedFiles] with this server for new hosts, if the options allow it.

@@ -1,7 +1,6 @@
 package org.pgwatchdog.tools.setup;
 
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -66,13 +65,10 @@ record CopiedConfiguration(Optional<PrimaryConfiguration> source) {
         return source.flatMap(primary ->
                 primary.ident()
                         .map(text ->
-                                new FileChange(
+                                FileChange.edited(
                                         primary.identFile(),
-                                        text.getBytes(StandardCharsets.ISO_8859_1),
-                                        new FileChange.Access.Like(
-                                                primary.identFile()
-                                                        .resolveSibling("postgresql.conf")),
-                                        true)));
+                                        text,
+                                        primary.identFile().resolveSibling("postgresql.conf"))));
     }
 
     /// The values are not shown, because a command can contain a password.

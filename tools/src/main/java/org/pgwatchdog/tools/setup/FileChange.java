@@ -43,6 +43,20 @@ final class FileChange {
         return new FileChange(file, text.getBytes(StandardCharsets.UTF_8), access, false);
     }
 
+    /// The same for a file that all users may read.
+    static FileChange open(Path file, String text) {
+        return of(file, text, new Access.Open());
+    }
+
+    /// A file of pgpool or PostgreSQL, which is backed up first.
+    ///
+    /// @param text as [#read] returns it
+    /// @param like the file whose readers may read a new one
+    static FileChange edited(Path file, String text, Path like) {
+        return new FileChange(
+                file, text.getBytes(StandardCharsets.ISO_8859_1), new Access.Like(like), true);
+    }
+
     /// The bytes of a file as Latin-1 characters; empty if there is no such file.
     static String read(Path file) throws IOException {
         return Files.exists(file) ? Files.readString(file, StandardCharsets.ISO_8859_1) : "";

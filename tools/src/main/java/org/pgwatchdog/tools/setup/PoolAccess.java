@@ -1,7 +1,6 @@
 package org.pgwatchdog.tools.setup;
 
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -309,12 +308,7 @@ final class PoolAccess {
     Optional<FileChange> change() {
         return Optional.of(planned)
                 .filter(text -> !text.equals(present))
-                .map(text ->
-                        new FileChange(
-                                file,
-                                text.getBytes(StandardCharsets.ISO_8859_1),
-                                new FileChange.Access.Like(conf.poolFile()),
-                                true));
+                .map(text -> FileChange.edited(file, text, conf.poolFile()));
     }
 
     SetupReport report() {

@@ -1,7 +1,6 @@
 package org.pgwatchdog.tools.setup;
 
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -177,11 +176,7 @@ final class PoolChanges {
                         .filter(one -> !one.strip().startsWith(PcpLogin.USER + ":"))
                         .map(one -> one + "\n")
                         .collect(Collectors.joining());
-        return new FileChange(
-                pcpConf,
-                (others + line + "\n").getBytes(StandardCharsets.ISO_8859_1),
-                new FileChange.Access.Like(like),
-                true);
+        return FileChange.edited(pcpConf, others + line + "\n", like);
     }
 
     private static boolean isSafeHook(String command) {

@@ -31,6 +31,6 @@ record PoolRestart(Path root, String unit) {
     }
 
     FileChange file() {
-        return FileChange.of(path(), TEXT, new FileChange.Access.Open());
+        return FileChange.open(path(), TEXT);
     }
 }

@@ -416,12 +416,11 @@ final class PostgresChanges {
         lacks.stream()
                 .filter(lack -> SETTINGS.contains(lack.place()))
                 .forEach(lack -> lines.add(lack.line() + "   # pgwatchdog: " + lack.reason()));
-        files.add(appended(file, lines, file));
+        files.add(appended(file, lines));
     }
 
     /// A file with these lines at its end, unless it has them.
-    private static FileChange appended(Path file, List<String> lines, Path like)
-            throws IOException {
+    private static FileChange appended(Path file, List<String> lines) throws IOException {
         String text = FileChange.read(file);
         String added =
                 lines.stream()
@@ -436,10 +435,6 @@ final class PostgresChanges {
                 text
                         + (added.isEmpty() || text.isEmpty() || text.endsWith("\n") ? "" : "\n")
                         + added;
-        return new FileChange(
-                file,
-                whole.getBytes(StandardCharsets.ISO_8859_1),
-                new FileChange.Access.Like(like),
-                true);
+        return FileChange.edited(file, whole, file);
     }
 }

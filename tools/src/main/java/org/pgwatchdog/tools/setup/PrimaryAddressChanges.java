@@ -99,7 +99,7 @@ final class PrimaryAddressChanges {
         }
         ServerCertificate made = ServerCertificate.generate("PostgreSQL", List.of(host, address));
         files.add(FileChange.of(key, made.key(), new FileChange.Access.Secret(owner)));
-        files.add(FileChange.of(certificate, made.certificate(), new FileChange.Access.Open()));
+        files.add(FileChange.open(certificate, made.certificate()));
         report.add(
                 certificate
                         + ": a self-signed TLS certificate for PostgreSQL, with its key beside it");

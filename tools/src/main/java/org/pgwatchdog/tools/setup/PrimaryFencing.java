@@ -136,7 +136,7 @@ record PrimaryFencing(Configuration conf, Host host, SetupRequest request, List<
             }
             FenceDropIn dropIn = new FenceDropIn(unit.get(), state, data);
             Path file = request.root().resolve(dropIn.file());
-            changes.add(FileChange.of(file, dropIn.text(), new FileChange.Access.Open()));
+            changes.add(FileChange.open(file, dropIn.text()));
         }
         return changes;
     }

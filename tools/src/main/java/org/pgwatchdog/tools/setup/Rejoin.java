@@ -69,10 +69,9 @@ record Rejoin(Configuration conf, WatchdogSettings settings) {
                             true));
         }
         files.add(
-                FileChange.of(
+                FileChange.open(
                         conf.readFile().resolveSibling(StandardFiles.NODE_ID_FILE),
-                        admission.own().id() + "\n",
-                        new FileChange.Access.Open()));
+                        admission.own().id() + "\n"));
         SetupPlan.Action reset =
                 () ->
                         forgetFormerCluster(

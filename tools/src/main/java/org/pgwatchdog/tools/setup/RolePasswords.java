@@ -3,7 +3,6 @@ package org.pgwatchdog.tools.setup;
 import static org.pgwatchdog.daemon.failover.DerivedLogins.PRIVILEGED_ROLE;
 
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -224,11 +223,7 @@ final class RolePasswords {
                                     + line
                                     + "\n";
         }
-        return new FileChange(
-                file,
-                text.getBytes(StandardCharsets.ISO_8859_1),
-                new FileChange.Access.Like(like),
-                true);
+        return FileChange.edited(file, text, like);
     }
 
     private static String closeToOthers(Path file, Path poolFile) throws IOException {

@@ -46,7 +46,7 @@ record ServiceFiles(SetupRequest request, Path poolFile, Path poolsOwn, String u
         String text = String.join("\n", lines) + "\n";
         if ((isNamed || !isUsual)
                 && !(Files.exists(environment) && Files.readString(environment).equals(text))) {
-            changes.add(open(environment, text));
+            changes.add(FileChange.open(environment, text));
         }
         if (!user.equals(ServiceUser.PACKAGED.name())) {
             String service = "[Service]\nUser=" + user + "\nGroup=\n";
@@ -59,14 +59,11 @@ record ServiceFiles(SetupRequest request, Path poolFile, Path poolsOwn, String u
                             new DropIn("pgwatchdog-postgresql.socket", socket))) {
                 Path file = root.resolve("etc/systemd/system/" + unit.name() + ".d/user.conf");
                 if (!Files.exists(file)) {
-                    changes.add(open(file, "# As the pgpool beside it.\n" + unit.text()));
+                    changes.add(
+                            FileChange.open(file, "# As the pgpool beside it.\n" + unit.text()));
                 }
             }
         }
         return changes;
-    }
-
-    private static FileChange open(Path file, String text) {
-        return FileChange.of(file, text, new FileChange.Access.Open());
     }
 }

@@ -641,7 +641,7 @@ public final class Setup {
         }
         if (!node.isWritten()) {
             Path file = conf.readFile().resolveSibling(StandardFiles.NODE_ID_FILE);
-            files.add(FileChange.of(file, node.id() + "\n", new Access.Open()));
+            files.add(FileChange.open(file, node.id() + "\n"));
         }
         files.addAll(new ServiceFiles(request, conf.readFile(), conf.poolFile(), user()).changes());
     }
