@@ -17,18 +17,11 @@ final class BundledPostgres {
 
     /// Unpacks the programs and returns their directory.
     ///
-    /// @param historyProvider the archive from [DemoInstallation#bundled]
+    /// @param archive the archive from [DemoInstallation#bundled]
     /// @param directory the target directory; the caller removes it
-    static Path unpack(URL historyProvider, Path directory) throws IOException {
-        try (InputStream bytes = historyProvider.openStream()) {
-            unpack(bytes, directory);
-        }
-        return directory.resolve("bin");
-    }
-
-    private static void unpack(InputStream historyProvider, Path directory) throws IOException {
-        try (TarArchiveInputStream files =
-                new TarArchiveInputStream(new XZInputStream(historyProvider))) {
+    static Path unpack(URL archive, Path directory) throws IOException {
+        try (InputStream bytes = archive.openStream();
+                TarArchiveInputStream files = new TarArchiveInputStream(new XZInputStream(bytes))) {
             for (TarArchiveEntry entry = files.getNextEntry();
                     entry != null;
                     entry = files.getNextEntry()) {
@@ -56,5 +49,6 @@ final class BundledPostgres {
                 }
             }
         }
+        return directory.resolve("bin");
     }
 }
