@@ -2,7 +2,6 @@ package org.pgwatchdog.tools.cli;
 
 import java.util.ArrayList;
 import java.util.List;
-import org.pgwatchdog.bridge.conf.ConfProblem;
 import org.pgwatchdog.bridge.conf.SettingsResult;
 import org.pgwatchdog.bridge.conf.WatchdogSettings;
 import org.pgwatchdog.daemon.hosts.ClusterHosts;
@@ -33,32 +32,24 @@ final class CheckConfigCommand extends BaseCommand {
 
     @Override
     public Integer call() throws Exception {
-
-        return switch (config.read()) {
-            case SettingsResult.Invalid(List<ConfProblem> problems) ->
-                    throw config.unusable(problems);
-            case SettingsResult.Loaded(WatchdogSettings settings, List<ConfProblem> warnings) -> {
-                List<String> problems = new ArrayList<>(VipAccess.fatalProblemsOf(settings));
-                config.closedToService().forEach(file -> problems.add(file.toString()));
-                // Whoever names the node may look at another host's files.
-                if (config.nodeId().isEmpty()) {
-                    OwnAddress.wrongNode(settings).ifPresent(problems::add);
-                }
-                if (!problems.isEmpty()) {
-                    throw new BadConfiguration(problems);
-                }
-                var hosts = new CommandHosts(() -> ClusterHosts.of(settings));
-                warnings.forEach(warning -> printMessage(hosts.label("warning: " + warning)));
-                OpenCluster.warning(settings)
-                        .ifPresent(warning -> printMessage("warning: " + warning));
-                config.closedPassfile(settings).forEach(file -> printMessage("warning: " + file));
-                String result =
-                        "the configuration of node %s of %s is usable"
-                                .formatted(
-                                        settings.cluster().localId(),
-                                        settings.cluster().nodes().size());
-                yield print(result + HostLabels.legend(result, hosts.known()));
-            }
-        };
+        SettingsResult.Loaded loaded = config.loaded();
+        WatchdogSettings settings = loaded.settings();
+        List<String> problems = new ArrayList<>(VipAccess.fatalProblemsOf(settings));
+        config.closedToService().forEach(file -> problems.add(file.toString()));
+        // Whoever names the node may look at another host's files.
+        if (config.nodeId().isEmpty()) {
+            OwnAddress.wrongNode(settings).ifPresent(problems::add);
+        }
+        if (!problems.isEmpty()) {
+            throw new BadConfiguration(problems);
+        }
+        var hosts = new CommandHosts(() -> ClusterHosts.of(settings));
+        loaded.warnings().forEach(warning -> printMessage(hosts.label("warning: " + warning)));
+        OpenCluster.warning(settings).ifPresent(warning -> printMessage("warning: " + warning));
+        config.closedPassfile(settings).forEach(file -> printMessage("warning: " + file));
+        String result =
+                "the configuration of node %s of %s is usable"
+                        .formatted(settings.cluster().localId(), settings.cluster().nodes().size());
+        return print(result + HostLabels.legend(result, hosts.known()));
     }
 }

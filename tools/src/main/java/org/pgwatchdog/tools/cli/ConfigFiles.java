@@ -66,13 +66,12 @@ final class ConfigFiles {
         }
     }
 
-    SettingsResult read() throws BadConfiguration {
+    private SettingsResult read() throws BadConfiguration {
         List<Path> read = files();
         if (read.isEmpty()) {
             throw new BadConfiguration(
-                    List.of(
-                            "pgwatchdog: -f FILE is missing, and this host has no pgpool.conf in the"
-                                    + " usual places; see --help"));
+                    "pgwatchdog: -f FILE is missing, and this host has no pgpool.conf in the"
+                            + " usual places; see --help");
         }
         return WatchdogSettings.load(read, nodeId());
     }
@@ -139,6 +138,14 @@ final class ConfigFiles {
         }
     }
 
+    /// The settings in the files as they are now, with their warnings.
+    SettingsResult.Loaded loaded() throws BadConfiguration {
+        return switch (read()) {
+            case SettingsResult.Loaded loaded -> loaded;
+            case SettingsResult.Invalid(var problems) -> throw unusable(problems);
+        };
+    }
+
     WatchdogSettings settings() throws BadConfiguration {
         return switch (read()) {
             case SettingsResult.Loaded(WatchdogSettings settings, var _) -> settings;
@@ -155,7 +162,7 @@ final class ConfigFiles {
     }
 
     /// The problems, and what to do if they come from the files that were named.
-    BadConfiguration unusable(List<ConfProblem> problems) {
+    private BadConfiguration unusable(List<ConfProblem> problems) {
         List<String> lines = new ArrayList<>(problems.stream().map(Object::toString).toList());
         unread(files, StandardFiles.find())
                 .ifPresent(file ->

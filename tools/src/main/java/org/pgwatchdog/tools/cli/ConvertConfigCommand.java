@@ -76,7 +76,7 @@ final class ConvertConfigCommand extends BaseCommand {
         Optional<OldRelease> from = OldRelease.parse(release);
         if (from.isEmpty() && !release.isEmpty()) {
             throw new BadConfiguration(
-                    List.of("pgwatchdog: --from " + release + " is not a release from 3.2 to 4.2"));
+                    "pgwatchdog: --from " + release + " is not a release from 3.2 to 4.2");
         }
         return switch (ConfConversion.convert(file, nodeId, from)) {
             case ConversionResult.Refused(List<ConfProblem> problems) ->

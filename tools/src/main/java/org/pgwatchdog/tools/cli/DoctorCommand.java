@@ -9,7 +9,6 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
-import org.pgwatchdog.bridge.conf.ConfProblem;
 import org.pgwatchdog.bridge.conf.SettingsResult;
 import org.pgwatchdog.bridge.conf.WatchdogSettings;
 import org.pgwatchdog.daemon.control.ControlAnswer;
@@ -18,9 +17,7 @@ import org.pgwatchdog.daemon.control.ControlRequest;
 import org.pgwatchdog.daemon.hosts.ClusterHosts;
 import org.pgwatchdog.daemon.service.BootUnits;
 import org.pgwatchdog.daemon.service.ServiceUser;
-import org.pgwatchdog.daemon.wiring.StartupFailure;
 import org.pgwatchdog.daemon.wiring.UserFiles;
-import org.pgwatchdog.daemon.wiring.VipWiring;
 import org.pgwatchdog.tools.client.LocalDaemon;
 import org.pgwatchdog.tools.doctor.DaemonChecks;
 import org.pgwatchdog.tools.doctor.Doctor;
@@ -213,24 +210,12 @@ final class DoctorCommand extends BaseCommand {
     }
 
     private NodeSubject subject() throws BadConfiguration {
-        return switch (config.read()) {
-            case SettingsResult.Invalid(List<ConfProblem> problems) ->
-                    throw config.unusable(problems);
-            case SettingsResult.Loaded(WatchdogSettings settings, List<ConfProblem> warnings) ->
-                    new NodeSubject(
-                            settings,
-                            vip(settings),
-                            warnings,
-                            config.files(),
-                            UserFiles.pcpPassfile());
-        };
-    }
-
-    private static VipWiring vip(WatchdogSettings settings) throws BadConfiguration {
-        try {
-            return VipWiring.of(settings);
-        } catch (StartupFailure wrong) {
-            throw new BadConfiguration("pgwatchdog: " + wrong.getMessage());
-        }
+        SettingsResult.Loaded loaded = config.loaded();
+        return new NodeSubject(
+                loaded.settings(),
+                VipAccess.unchecked(loaded.settings()),
+                loaded.warnings(),
+                config.files(),
+                UserFiles.pcpPassfile());
     }
 }

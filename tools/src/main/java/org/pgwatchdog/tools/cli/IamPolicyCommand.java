@@ -105,8 +105,7 @@ final class IamPolicyCommand extends BaseCommand {
         boolean method = settings.vip().methods().stream().anyMatch(VipMethod::isAws);
         if (!method && !aws.azCheck() && !WitnessPolicy.isNeeded(settings)) {
             throw new BadConfiguration(
-                    List.of(
-                            "pgwatchdog: vip_method has no AWS method, so no permissions are needed"));
+                    "pgwatchdog: vip_method has no AWS method, so no permissions are needed");
         }
         var policy =
                 new LeastPolicy(
@@ -172,8 +171,7 @@ final class IamPolicyCommand extends BaseCommand {
         }
         if (!WitnessPolicy.isNeeded(settings)) {
             throw new BadConfiguration(
-                    List.of(
-                            "pgwatchdog: --witness-kms-key requires witness_store to be an S3 bucket"));
+                    "pgwatchdog: --witness-kms-key requires witness_store to be an S3 bucket");
         }
         return WitnessPolicy.ofKey(
                 settings, ArgumentFormats.KMS_KEY.check("--witness-kms-key", witnessKey));
@@ -182,7 +180,7 @@ final class IamPolicyCommand extends BaseCommand {
     private List<PolicyStatement> statements(LeastPolicy policy) throws BadConfiguration {
         if (ofRole && ofRoute53Role) {
             throw new BadConfiguration(
-                    List.of("pgwatchdog: --of-role and --of-route53-role cannot be used together"));
+                    "pgwatchdog: --of-role and --of-route53-role cannot be used together");
         }
         requireRole(ofRole, "--of-role", policy.roleArn(), "aws_role_arn");
         requireRole(
@@ -212,12 +210,7 @@ final class IamPolicyCommand extends BaseCommand {
             throws BadConfiguration {
         if (asked && arn.isEmpty()) {
             throw new BadConfiguration(
-                    List.of(
-                            "pgwatchdog: "
-                                    + option
-                                    + " was specified, but "
-                                    + parameter
-                                    + " is not set"));
+                    "pgwatchdog: " + option + " was specified, but " + parameter + " is not set");
         }
     }
 

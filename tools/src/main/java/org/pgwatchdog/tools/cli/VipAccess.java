@@ -14,15 +14,20 @@ final class VipAccess {
 
     /// @throws BadConfiguration if the configuration cannot work
     static VipWiring of(WatchdogSettings settings) throws BadConfiguration {
+        VipWiring wiring = unchecked(settings);
+        List<String> fatal = fatalTextsOf(wiring);
+        if (!fatal.isEmpty()) {
+            throw new BadConfiguration(fatal);
+        }
+        return wiring;
+    }
+
+    /// The same for a caller that reports the [VipWiring#problems] itself.
+    static VipWiring unchecked(WatchdogSettings settings) throws BadConfiguration {
         try {
-            VipWiring wiring = VipWiring.of(settings);
-            List<String> fatal = fatalTextsOf(wiring);
-            if (!fatal.isEmpty()) {
-                throw new BadConfiguration(fatal);
-            }
-            return wiring;
+            return VipWiring.of(settings);
         } catch (StartupFailure wrong) {
-            throw new BadConfiguration(List.of("pgwatchdog: " + wrong.getMessage()));
+            throw new BadConfiguration("pgwatchdog: " + wrong.getMessage());
         }
     }
 
