@@ -59,9 +59,9 @@ public final class AwsChecks implements AutoCloseable {
         var checks = new ArrayList<Check>();
         checks.add(new Check("aws-metadata", new MetadataCheck(scene)::look));
         checks.add(new Check("aws-region", new RegionCheck(scene)::look));
-        checks.add(new Check("aws-credentials", _ -> new CredentialsCheck(scene).look()));
-        checks.add(new Check("aws-endpoint", _ -> endpoint.reachable()));
-        checks.add(new Check("aws-clock", _ -> endpoint.clock()));
+        checks.add(new Check("aws-credentials", _ -> new CredentialsCheck(scene).look().alone()));
+        checks.add(new Check("aws-endpoint", _ -> endpoint.reachable().alone()));
+        checks.add(new Check("aws-clock", _ -> endpoint.clock().alone()));
         checks.add(new Check("aws-interface", unless(ec2, eni::attached)));
         routes.ifPresent(known -> {
             checks.add(

@@ -8,7 +8,6 @@ import static org.pgwatchdog.tools.doctor.check.CheckFinding.skipped;
 
 import java.time.Duration;
 import java.time.Instant;
-import java.util.List;
 import java.util.Optional;
 import org.pgwatchdog.tools.doctor.check.CheckFinding;
 import org.pgwatchdog.vip.aws.AwsProblem;
@@ -29,14 +28,13 @@ record CredentialsCheck(AwsCheckContext scene) {
     private static final String RENEW =
             "attach an instance profile, or replace the access keys with valid ones";
 
-    List<CheckFinding> look() {
+    CheckFinding look() {
         if (!scene.isPlaced()) {
-            return skipped(AwsCheckContext.NEEDS_PLACE).alone();
+            return skipped(AwsCheckContext.NEEDS_PLACE);
         }
         return scene.first()
                 .ask(terms -> scene.clients().credentials(terms))
-                .fold(this::judged, fault -> fail(none(fault)))
-                .alone();
+                .fold(this::judged, fault -> fail(none(fault)));
     }
 
     private static AwsProblem none(ApiFault fault) {

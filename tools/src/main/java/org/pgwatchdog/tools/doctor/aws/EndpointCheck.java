@@ -9,7 +9,6 @@ import static org.pgwatchdog.tools.doctor.check.CheckFinding.warn;
 
 import java.net.URI;
 import java.time.Duration;
-import java.util.List;
 import java.util.Optional;
 import org.pgwatchdog.tools.doctor.check.CheckFinding;
 import org.pgwatchdog.tools.doctor.check.CheckLimits;
@@ -45,15 +44,15 @@ final class EndpointCheck {
                                 scene.subject().clock()));
     }
 
-    List<CheckFinding> reachable() {
+    CheckFinding reachable() {
         if (!scene.isPlaced()) {
-            return skipped(NEEDS_REGION).alone();
+            return skipped(NEEDS_REGION);
         }
         if (scene.networkInterface() instanceof ApiResult.Failed<?>(ApiFault fault)
                 && !hasAnswered(fault)) {
-            return unanswered(AwsProblem.of(fault)).alone();
+            return unanswered(AwsProblem.of(fault));
         }
-        return (scene.isSlow() ? slow() : ok(endpoint() + " answers")).alone();
+        return scene.isSlow() ? slow() : ok(endpoint() + " answers");
     }
 
     /// Whether the endpoint answers although the first request has failed. The probe decides if that was not sent.
@@ -93,18 +92,18 @@ final class EndpointCheck {
                         + " endpoint); aws_api_timeout must be longer");
     }
 
-    List<CheckFinding> clock() {
+    CheckFinding clock() {
         if (!scene.isPlaced()) {
-            return skipped(NEEDS_REGION).alone();
+            return skipped(NEEDS_REGION);
         }
         Optional<Duration> measured = probe.get().clockOffset();
         if (measured.isEmpty()) {
-            return skipped("no response from which to read the time, see aws-endpoint").alone();
+            return skipped("no response from which to read the time, see aws-endpoint");
         }
         Duration offset = measured.get();
         long seconds = Math.round(offset.toMillis() / 1000.0);
         if (offset.abs().compareTo(OFFSET_WARN) <= 0) {
-            return ok("this host's clock is within a few seconds of AWS's").alone();
+            return ok("this host's clock is within a few seconds of AWS's");
         }
         var problem =
                 new AwsProblem(
@@ -115,7 +114,7 @@ final class EndpointCheck {
                                 + (seconds > 0 ? "ahead of" : "behind")
                                 + " AWS's",
                         "synchronize the clock with chronyd or ntpd (server 169.254.169.123 on EC2)");
-        return (offset.abs().compareTo(OFFSET_FAIL) > 0 ? fail(problem) : warn(problem)).alone();
+        return offset.abs().compareTo(OFFSET_FAIL) > 0 ? fail(problem) : warn(problem);
     }
 
     private URI endpoint() {

@@ -38,7 +38,7 @@ public final class HostChecks {
                                 address.isNeeded(),
                                 "the virtual IP is not assigned to an interface of this host",
                                 "vip-interface",
-                                _ -> address.device()),
+                                _ -> address.device().alone()),
                         new Check("devices", _ -> new DevicesCheck(subject).look()),
                         new Check("privileges", _ -> address.privileges()),
                         new Check("sandbox", _ -> new SandboxCheck(subject).look()),
@@ -46,7 +46,10 @@ public final class HostChecks {
                                 subject.vip().address().isPresent(),
                                 "delegate_ip is empty",
                                 "guard",
-                                _ -> new GuardCheck(subject, VipGuards.ofThisProcess()).look()),
+                                _ ->
+                                        new GuardCheck(subject, VipGuards.ofThisProcess())
+                                                .look()
+                                                .alone()),
                         new Check(
                                 "own-ports",
                                 _ -> new OwnPortsCheck(settings, names, daemon).look()),
@@ -68,18 +71,19 @@ public final class HostChecks {
                                 "np_targets is empty",
                                 "np-targets",
                                 _ -> network.partitionTargets()),
-                        Check.when(present, WITNESS, "local-pgpool", _ -> pool.running()),
-                        Check.when(present, WITNESS, "use-watchdog", _ -> pool.ownWatchdog()),
+                        Check.when(present, WITNESS, "local-pgpool", _ -> pool.running().alone()),
+                        Check.when(
+                                present, WITNESS, "use-watchdog", _ -> pool.ownWatchdog().alone()),
                         Check.when(
                                 present && !bridge.pcpUser().isEmpty(),
                                 present ? "bridge_pcp_user is empty" : WITNESS,
                                 "pcp",
-                                _ -> pool.pcp()),
+                                _ -> pool.pcp().alone()),
                         Check.when(
                                 present && bridge.mode() == BridgeSettings.Mode.RELAY,
                                 present ? "bridge_mode is not 'relay'" : WITNESS,
                                 "hooks",
-                                _ -> pool.hooks()));
+                                _ -> pool.hooks().alone()));
         return Stream.of(
                         host,
                         databases(subject, network, daemon, local),

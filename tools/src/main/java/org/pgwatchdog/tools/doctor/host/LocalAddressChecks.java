@@ -30,25 +30,22 @@ record LocalAddressChecks(NodeSubject subject) {
                 && (methods.contains(VipMethod.ADDRESS) || AwsWiring.needLocalAddress(methods));
     }
 
-    List<CheckFinding> device() {
+    CheckFinding device() {
         String name = deviceName();
         try {
             NetworkInterface device = NetworkInterface.getByName(DeviceNames.main(name));
             if (device == null) {
                 return fail(
-                                "there is no interface " + name,
-                                "correct vip_interface; ip -brief link lists the interfaces")
-                        .alone();
+                        "there is no interface " + name,
+                        "correct vip_interface; ip -brief link lists the interfaces");
             }
-            return (device.isUp()
-                            ? ok(name + " is up")
-                            : warn("the interface " + name + " is down", "ip link set up " + name))
-                    .alone();
+            return device.isUp()
+                    ? ok(name + " is up")
+                    : warn("the interface " + name + " is down", "ip link set up " + name);
         } catch (SocketException unreadable) {
             return warn(
-                            "the interfaces cannot be read: " + unreadable.getMessage(),
-                            "ip -brief link show " + name)
-                    .alone();
+                    "the interfaces cannot be read: " + unreadable.getMessage(),
+                    "ip -brief link show " + name);
         }
     }
 

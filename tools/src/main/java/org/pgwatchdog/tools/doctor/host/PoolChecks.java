@@ -64,45 +64,41 @@ final class PoolChecks {
         this.answers = new Fact<>(this::isAnswering);
     }
 
-    List<CheckFinding> running() {
+    CheckFinding running() {
         String where = "Pgpool-II on port " + settings.local().port();
         if (!answers.get()) {
-            return (isAlive()
-                            ? warn(
-                                    where
-                                            + " runs, but accepts no client: all of its processes are busy, and"
-                                            + " more clients wait than its queue holds",
-                                    REMEDY_IF_FULL)
-                            : warn(
-                                    where + " does not answer",
-                                    "start Pgpool-II: a leader without it cannot serve clients"))
-                    .alone();
+            return isAlive()
+                    ? warn(
+                            where
+                                    + " runs, but accepts no client: all of its processes are busy, and"
+                                    + " more clients wait than its queue holds",
+                            REMEDY_IF_FULL)
+                    : warn(
+                            where + " does not answer",
+                            "start Pgpool-II: a leader without it cannot serve clients");
         }
         if (otherProgram.get()) {
             return fail(
-                            "Pgpool-II is not running, and another program listens on its port "
-                                    + settings.local().port(),
-                            "find that program (ss -ltnp), move it to another port, and start Pgpool-II; if it is Pgpool-II, correct pid_file_name and pcp_port")
-                    .alone();
+                    "Pgpool-II is not running, and another program listens on its port "
+                            + settings.local().port(),
+                    "find that program (ss -ltnp), move it to another port, and start Pgpool-II; if it is Pgpool-II, correct pid_file_name and pcp_port");
         }
         if (isFull()) {
             Optional<String> defect = new PoolDefects(settings, subject.files()).find();
             if (defect.isPresent()) {
-                return fail(where + " " + defect.get(), "restart Pgpool-II").alone();
+                return fail(where + " " + defect.get(), "restart Pgpool-II");
             }
             return warn(
-                            where + " cannot accept more clients: all of its processes are in use",
-                            REMEDY_IF_FULL)
-                    .alone();
+                    where + " cannot accept more clients: all of its processes are in use",
+                    REMEDY_IF_FULL);
         }
         return new ServiceFindings(settings)
                 .ofPoolAddresses()
                 .map(CheckFinding::from)
-                .orElseGet(() -> ok(where + " answers"))
-                .alone();
+                .orElseGet(() -> ok(where + " answers"));
     }
 
-    List<CheckFinding> ownWatchdog() {
+    CheckFinding ownWatchdog() {
         return poolEntry("use_watchdog")
                 .filter(entry -> ON.contains(entry.value()))
                 .map(entry ->
@@ -110,28 +106,20 @@ final class PoolChecks {
                                 entry.source()
                                         + ": use_watchdog = on: the local Pgpool-II would run its built-in watchdog on this node's wd_port",
                                 "set use_watchdog = off in Pgpool-II's configuration file, then restart Pgpool-II"))
-                .orElseGet(() -> ok("use_watchdog is off for the local Pgpool-II"))
-                .alone();
+                .orElseGet(() -> ok("use_watchdog is off for the local Pgpool-II"));
     }
 
-    List<CheckFinding> pcp() {
+    CheckFinding pcp() {
         if (!answers.get() || otherProgram.get()) {
-            return skipped("needs a running Pgpool-II, see local-pgpool").alone();
+            return skipped("needs a running Pgpool-II, see local-pgpool");
         }
         BridgeSettings bridge = settings.bridge();
-        return (switch (client().nodeCount()) {
-                    case PcpOutcome.Done<Integer>(var count) ->
-                            ok(
-                                    bridge.pcp()
-                                            + " answers "
-                                            + bridge.pcpUser()
-                                            + ": "
-                                            + count
-                                            + " backends");
-                    case PcpOutcome<Integer> failed ->
-                            CheckFinding.from(new ServiceFindings(settings).ofPcpFailure(failed));
-                })
-                .alone();
+        return switch (client().nodeCount()) {
+            case PcpOutcome.Done<Integer>(var count) ->
+                    ok(bridge.pcp() + " answers " + bridge.pcpUser() + ": " + count + " backends");
+            case PcpOutcome<Integer> failed ->
+                    CheckFinding.from(new ServiceFindings(settings).ofPcpFailure(failed));
+        };
     }
 
     private PcpClient client() {
@@ -142,7 +130,7 @@ final class PoolChecks {
                 CheckLimits.CONNECT_MAX);
     }
 
-    List<CheckFinding> hooks() {
+    CheckFinding hooks() {
         var missing = new ArrayList<String>();
         for (String hook : HOOKS) {
             Optional<String> command = poolCommand(hook);
@@ -153,33 +141,29 @@ final class PoolChecks {
         }
         if (!missing.isEmpty()) {
             return warn(
-                            "Pgpool-II does not report its failovers to pgwatchdog: pgwatchdog notify is missing from its "
-                                    + String.join(", ", missing),
-                            "add the lines shown by pgwatchdog notify --help to Pgpool-II's configuration file")
-                    .alone();
+                    "Pgpool-II does not report its failovers to pgwatchdog: pgwatchdog notify is missing from its "
+                            + String.join(", ", missing),
+                    "add the lines shown by pgwatchdog notify --help to Pgpool-II's configuration file");
         }
         if (mayCrash()) {
             return warn(
-                            "Pgpool-II's commands contain %N or %S, which crash this release if no primary is known",
-                            "run pgwatchdog setup --edit-pgpool, then restart Pgpool-II")
-                    .alone();
+                    "Pgpool-II's commands contain %N or %S, which crash this release if no primary is known",
+                    "run pgwatchdog setup --edit-pgpool, then restart Pgpool-II");
         }
         if (poolEntry(ON_SHUTDOWN).filter(entry -> ON.contains(entry.value())).isPresent()) {
             return warn(
-                            "Pgpool-II detaches a backend as soon as the backend is restarted: if it is"
-                                    + " the primary, clients cannot write for search_primary_node_timeout",
-                            "set " + ON_SHUTDOWN + " = off in Pgpool-II's configuration file")
-                    .alone();
+                    "Pgpool-II detaches a backend as soon as the backend is restarted: if it is"
+                            + " the primary, clients cannot write for search_primary_node_timeout",
+                    "set " + ON_SHUTDOWN + " = off in Pgpool-II's configuration file");
         }
-        return (searchesBriefly()
-                        ? ok("Pgpool-II's commands call pgwatchdog notify")
-                        : warn(
-                                "if only this Pgpool-II loses its connection to the primary, it serves no"
-                                        + " clients for search_primary_node_timeout, even if the connection is restored",
-                                "set search_primary_node_timeout = "
-                                        + SEARCH_SECONDS
-                                        + " in Pgpool-II's configuration file, and 300 in the daemon's; then reload Pgpool-II"))
-                .alone();
+        return searchesBriefly()
+                ? ok("Pgpool-II's commands call pgwatchdog notify")
+                : warn(
+                        "if only this Pgpool-II loses its connection to the primary, it serves no"
+                                + " clients for search_primary_node_timeout, even if the connection is restored",
+                        "set search_primary_node_timeout = "
+                                + SEARCH_SECONDS
+                                + " in Pgpool-II's configuration file, and 300 in the daemon's; then reload Pgpool-II");
     }
 
     /// Whether pgpool has a command on which its release may crash. Those that do are among the ones that do not report

@@ -5,7 +5,6 @@ import static org.pgwatchdog.tools.doctor.check.CheckFinding.warn;
 
 import java.io.IOException;
 import java.time.Duration;
-import java.util.List;
 import org.pgwatchdog.bridge.conf.WatchdogSettings;
 import org.pgwatchdog.bridge.conf.WitnessSettings;
 import org.pgwatchdog.core.model.WitnessRecord;
@@ -23,22 +22,21 @@ record WitnessCheck(WatchdogSettings settings) {
                 settings.cluster().membership().witnessStore(),
                 "witness_store is empty",
                 "witness-store",
-                _ -> new WitnessCheck(settings).look());
+                _ -> new WitnessCheck(settings).look().alone());
     }
 
-    List<CheckFinding> look() {
+    CheckFinding look() {
         WitnessSettings place = WitnessSettings.of(settings).orElseThrow();
         try (WitnessStore store = WitnessStore.of(place, settings, "doctor")) {
             var _ = store.read();
             long start = System.nanoTime();
             WitnessRecord record = store.read().record();
-            return judge(place, record, Duration.ofNanos(System.nanoTime() - start)).alone();
+            return judge(place, record, Duration.ofNanos(System.nanoTime() - start));
         } catch (IOException failure) {
             return CheckFinding.from(
                             FindingKind.WITNESS_UNUSABLE.onHost(
                                     place + ": " + WitnessStore.why(failure), remedy(place)))
-                    .undecidedIf(LoginProblem.isTimeout(failure))
-                    .alone();
+                    .undecidedIf(LoginProblem.isTimeout(failure));
         }
     }
 

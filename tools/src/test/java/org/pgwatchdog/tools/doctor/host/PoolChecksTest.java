@@ -71,17 +71,12 @@ class PoolChecksTest {
         };
     }
 
-    private static CheckFinding only(List<CheckFinding> findings) {
-        assertThat(findings).hasSize(1);
-        return findings.getFirst();
-    }
-
     @Test
     void pgpoolsOwnFileSaysWhetherItsWatchdogIsOn() throws Exception {
-        assertThat(only(checks("use_watchdog = off\n", "use_watchdog = on\n", 9999).ownWatchdog()))
+        assertThat(checks("use_watchdog = off\n", "use_watchdog = on\n", 9999).ownWatchdog())
                 .extracting(CheckFinding::result)
                 .isEqualTo(Result.OK);
-        CheckFinding conflict = only(checks("use_watchdog = on\n", "", 9999).ownWatchdog());
+        CheckFinding conflict = checks("use_watchdog = on\n", "", 9999).ownWatchdog();
         assertThat(conflict.result()).isEqualTo(Result.FAIL);
         assertThat(conflict.text()).contains("pgpool.conf:6: use_watchdog = on");
     }
@@ -92,20 +87,20 @@ class PoolChecksTest {
             String vip =
                     "delegate_ip = '192.0.2.10'\nvip_method = 'address'\nvip_interface = 'lo'\n";
             String local = "listen_addresses = 'localhost'\n";
-            CheckFinding deaf = only(checks(local, vip, pgpool.getLocalPort()).running());
+            CheckFinding deaf = checks(local, vip, pgpool.getLocalPort()).running();
             assertThat(deaf.result()).isEqualTo(Result.FAIL);
             assertThat(deaf.text()).contains("does not listen on the virtual IP", "'localhost'");
             String all = "listen_addresses = '*'\n";
-            assertThat(only(checks(all, vip, pgpool.getLocalPort()).running()).result())
+            assertThat(checks(all, vip, pgpool.getLocalPort()).running().result())
                     .isEqualTo(Result.OK);
-            assertThat(only(checks(local, "", pgpool.getLocalPort()).running()).result())
+            assertThat(checks(local, "", pgpool.getLocalPort()).running().result())
                     .isEqualTo(Result.OK);
         }
     }
 
     @Test
     void pgpoolThatRunsAndAdmitsNobodyIsNotToBeStarted() throws Exception {
-        CheckFinding busy = only(checks("", "", FreePorts.next()).running());
+        CheckFinding busy = checks("", "", FreePorts.next()).running();
         assertThat(busy.result()).isEqualTo(Result.WARN);
         assertThat(busy.toString())
                 .contains("all of its processes are busy")
@@ -114,11 +109,9 @@ class PoolChecksTest {
 
     @Test
     void pgpoolsOwnFileMustCallNotify() throws Exception {
-        assertThat(only(checks(HOOKS, "", 9999).hooks()).result()).isEqualTo(Result.OK);
+        assertThat(checks(HOOKS, "", 9999).hooks().result()).isEqualTo(Result.OK);
         CheckFinding missing =
-                only(
-                        checks(HOOKS.replace("failback_command", "#failback_command"), "", 9999)
-                                .hooks());
+                checks(HOOKS.replace("failback_command", "#failback_command"), "", 9999).hooks();
         assertThat(missing.result()).isEqualTo(Result.WARN);
         assertThat(missing.text())
                 .endsWith("pgwatchdog notify is missing from its failback_command");
@@ -127,7 +120,7 @@ class PoolChecksTest {
     @Test
     void pgpoolShouldKeepABackendThatIsRestarted() throws Exception {
         String on = HOOKS + "failover_on_backend_shutdown = on\n";
-        CheckFinding found = only(checks(on, "", 9999).hooks());
+        CheckFinding found = checks(on, "", 9999).hooks();
         assertThat(found.result()).isEqualTo(Result.WARN);
         assertThat(found.text()).contains("clients cannot write");
     }
@@ -136,13 +129,11 @@ class PoolChecksTest {
     @Test
     void pgpoolNeedsNoFollowPrimaryCommandUnlessTheOperatorHasOne() throws Exception {
         String none = HOOKS.replace("follow_primary_command", "#follow_primary_command");
-        assertThat(only(checks(none, "", 9999).hooks()).result()).isEqualTo(Result.OK);
+        assertThat(checks(none, "", 9999).hooks().result()).isEqualTo(Result.OK);
 
         String own = "follow_primary_command = '/etc/pgpool2/follow_primary.sh %d'";
         for (CheckFinding missing :
-                List.of(
-                        only(checks(none, own, 9999).hooks()),
-                        only(checks(none + own, "", 9999).hooks()))) {
+                List.of(checks(none, own, 9999).hooks(), checks(none + own, "", 9999).hooks())) {
             assertThat(missing.text())
                     .endsWith("pgwatchdog notify is missing from its follow_primary_command");
         }
@@ -151,7 +142,7 @@ class PoolChecksTest {
     @Test
     void anOlderPgpoolHasItUnderItsOldName() throws Exception {
         String old = HOOKS.replace("follow_primary_command", "follow_master_command");
-        assertThat(only(checks(old, "", 9999).hooks()).result()).isEqualTo(Result.OK);
+        assertThat(checks(old, "", 9999).hooks().result()).isEqualTo(Result.OK);
     }
 
     @Test
@@ -159,7 +150,7 @@ class PoolChecksTest {
         try (ServerSocket refusing = AnsweringPort.open('E');
                 ServerSocket silent = new ServerSocket(0, 5, InetAddress.getLoopbackAddress())) {
             for (ServerSocket pgpool : List.of(refusing, silent)) {
-                CheckFinding finding = only(checks("", "", pgpool.getLocalPort()).running());
+                CheckFinding finding = checks("", "", pgpool.getLocalPort()).running();
                 assertThat(finding.result()).isEqualTo(Result.WARN);
                 assertThat(finding.text()).contains("all of its processes are in use");
             }
@@ -174,10 +165,10 @@ class PoolChecksTest {
             PoolChecks inContainer =
                     checks("", "pcp_port = " + pcp.getLocalPort(), proxy.getLocalPort());
             Files.delete(directory.resolve("pid"));
-            assertThat(only(stopped.running()).result()).isEqualTo(Result.FAIL);
-            assertThat(only(stopped.running()).text()).contains("another program listens");
-            assertThat(only(stopped.pcp()).result()).isEqualTo(Result.SKIPPED);
-            assertThat(only(inContainer.running()).result()).isEqualTo(Result.OK);
+            assertThat(stopped.running().result()).isEqualTo(Result.FAIL);
+            assertThat(stopped.running().text()).contains("another program listens");
+            assertThat(stopped.pcp().result()).isEqualTo(Result.SKIPPED);
+            assertThat(inContainer.running().result()).isEqualTo(Result.OK);
         }
     }
 
@@ -187,11 +178,11 @@ class PoolChecksTest {
         try (var pool = AnsweringPort.open('N')) {
             int closed = FreePorts.next();
             PoolChecks running = checks("", user.formatted(closed), pool.getLocalPort());
-            assertThat(only(running.running()).result()).isEqualTo(Result.OK);
-            assertThat(only(running.pcp()).result()).isEqualTo(Result.FAIL);
+            assertThat(running.running().result()).isEqualTo(Result.OK);
+            assertThat(running.pcp().result()).isEqualTo(Result.FAIL);
             PoolChecks stopped = checks("", user.formatted(closed), closed);
-            assertThat(only(stopped.running()).result()).isEqualTo(Result.WARN);
-            assertThat(only(stopped.pcp()).text()).contains("see local-pgpool");
+            assertThat(stopped.running().result()).isEqualTo(Result.WARN);
+            assertThat(stopped.pcp().text()).contains("see local-pgpool");
         }
     }
 }
