@@ -5,7 +5,6 @@ import java.util.Map;
 
 /// Writes the parameters of the [MethodOption]s, after checking that the options fit together.
 record MethodLines(Configuration conf, SetupRequest request) {
-    private static final String COMPARE_AND_SWAP = "aws_route53_compare_and_swap";
     private static final String BOUND = "vip_bound_to_process";
 
     void addTo(OwnFile own) throws SetupRefusal {
@@ -22,10 +21,9 @@ record MethodLines(Configuration conf, SetupRequest request) {
             return;
         }
         if (methods.contains("aws_route53")
-                && conf.text(MethodOption.DNS_NAME.parameter()).isEmpty()
-                && conf.value(COMPARE_AND_SWAP).isEmpty()) {
-            own.add(
-                    COMPARE_AND_SWAP,
+                && conf.text(MethodOption.DNS_NAME.parameter()).isEmpty()) {
+            own.addIfUnset(
+                    "aws_route53_compare_and_swap",
                     "on",
                     "a former leader cannot overwrite the record of its successor");
         }

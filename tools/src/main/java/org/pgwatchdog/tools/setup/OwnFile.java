@@ -46,6 +46,13 @@ final class OwnFile {
         }
     }
 
+    /// Adds a line, unless pgpool.conf, this file or the cluster has a value for this key.
+    void addIfUnset(String key, String value, String reason) {
+        if (conf.value(key).isEmpty()) {
+            add(key, value, reason);
+        }
+    }
+
     /// Adds a line that an option requires, or replaces the one that is there.
     void require(String key, String value, String reason) {
         put(key, value, reason, true);

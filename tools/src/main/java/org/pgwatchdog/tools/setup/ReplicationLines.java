@@ -15,10 +15,6 @@ import org.pgwatchdog.core.model.BackendStatuses;
 /// host of each node.
 final class ReplicationLines {
     private static final String PRIMARY_ONLY = "bridge_primary_only";
-    private static final String FOLLOWS_PRIMARY = "leader_follows_primary";
-    private static final String SLOTS_ON_STANDBYS = "replication_slots_on_standbys";
-    private static final String DEAD_CLIENT_TIMEOUT = "bridge_dead_client_timeout";
-    private static final String SLOT_LIMIT = "replication_slot_limit";
 
     private final Configuration conf;
     private final Host host;
@@ -88,24 +84,18 @@ final class ReplicationLines {
 
     /// Written only when `manage_replication` is turned on, so that a cluster that already has it keeps its behavior.
     private void failoverLimits(OwnFile own) {
-        if (conf.value(FailoverLimitSettings.MAX_LOSS).isEmpty()) {
-            own.add(
-                    FailoverLimitSettings.MAX_LOSS,
-                    "1MB",
-                    "an automatic failover may lose at most this much WAL");
-        }
-        if (conf.value(FailoverLimitSettings.STALL_TIMEOUT).isEmpty()) {
-            own.add(
-                    FailoverLimitSettings.STALL_TIMEOUT,
-                    "30",
-                    "a primary that cannot write WAL for this many seconds is replaced");
-        }
-        if (conf.value(FailoverLimitSettings.CRASH_RECOVERY_TIMEOUT).isEmpty()) {
-            own.add(
-                    FailoverLimitSettings.CRASH_RECOVERY_TIMEOUT,
-                    "2",
-                    "a standby takes over after this many seconds of crash recovery, if nothing is lost");
-        }
+        own.addIfUnset(
+                FailoverLimitSettings.MAX_LOSS,
+                "1MB",
+                "an automatic failover may lose at most this much WAL");
+        own.addIfUnset(
+                FailoverLimitSettings.STALL_TIMEOUT,
+                "30",
+                "a primary that cannot write WAL for this many seconds is replaced");
+        own.addIfUnset(
+                FailoverLimitSettings.CRASH_RECOVERY_TIMEOUT,
+                "2",
+                "a standby takes over after this many seconds of crash recovery, if nothing is lost");
     }
 
     private void newCluster(OwnFile own, List<String> nodes) throws SetupRefusal, IOException {
@@ -139,18 +129,14 @@ final class ReplicationLines {
             forPool.put("connect_timeout", "3000");
         }
         slots(own);
-        if (conf.value(FailoverLimitSettings.AUTO_SWITCHOVER).isEmpty()) {
-            own.add(
-                    FailoverLimitSettings.AUTO_SWITCHOVER,
-                    "on",
-                    "the primary leaves a host that cannot serve clients");
-        }
-        if (conf.value(DEAD_CLIENT_TIMEOUT).isEmpty()) {
-            own.add(
-                    DEAD_CLIENT_TIMEOUT,
-                    "60",
-                    "the sessions of a failed client host do not occupy Pgpool-II for hours");
-        }
+        own.addIfUnset(
+                FailoverLimitSettings.AUTO_SWITCHOVER,
+                "on",
+                "the primary leaves a host that cannot serve clients");
+        own.addIfUnset(
+                "bridge_dead_client_timeout",
+                "60",
+                "the sessions of a failed client host do not occupy Pgpool-II for hours");
         clients.choose(found.getFirst());
 
         if (conf.writtenValue("bridge_mode").isEmpty() && mode().equals("managed")) {
@@ -168,18 +154,14 @@ final class ReplicationLines {
     }
 
     private void slots(OwnFile own) {
-        if (conf.value(SLOTS_ON_STANDBYS).isEmpty()) {
-            own.add(
-                    SLOTS_ON_STANDBYS,
-                    "on",
-                    "a new primary has the WAL that an absent server needs");
-        }
-        if (conf.value(SLOT_LIMIT).isEmpty()) {
-            own.add(
-                    SLOT_LIMIT,
-                    "25%",
-                    "this share of the WAL disk is available for an absent server");
-        }
+        own.addIfUnset(
+                "replication_slots_on_standbys",
+                "on",
+                "a new primary has the WAL that an absent server needs");
+        own.addIfUnset(
+                "replication_slot_limit",
+                "25%",
+                "this share of the WAL disk is available for an absent server");
     }
 
     private void primaryOnly(OwnFile own) {
@@ -195,18 +177,14 @@ final class ReplicationLines {
                         && conf.value(PRIMARY_ONLY).filter(PgpoolConf::isOff).isEmpty();
         if (!balances && !queries && isWanted) {
             own.add(PRIMARY_ONLY, "on", "no standby can affect the clients of Pgpool-II");
-            if (conf.value(FOLLOWS_PRIMARY).isEmpty()) {
-                own.add(
-                        FOLLOWS_PRIMARY,
-                        "at_promotion",
-                        "no client notices the loss of a standby's host");
-            }
-            if (conf.value("bridge_pcp_listen").isEmpty()) {
-                own.add(
-                        "bridge_pcp_listen",
-                        "localhost:9897",
-                        "here the PCP tools show and change the cluster's status of the standbys");
-            }
+            own.addIfUnset(
+                    "leader_follows_primary",
+                    "at_promotion",
+                    "no client notices the loss of a standby's host");
+            own.addIfUnset(
+                    "bridge_pcp_listen",
+                    "localhost:9897",
+                    "here the PCP tools show and change the cluster's status of the standbys");
         }
     }
 

@@ -220,8 +220,8 @@ public final class Setup {
     }
 
     private void requireTls(OwnFile own) {
-        if (key.value().isPresent() && !conf.isLegacy() && conf.value("peer_tls").isEmpty()) {
-            own.add(
+        if (key.value().isPresent() && !conf.isLegacy()) {
+            own.addIfUnset(
                     "peer_tls",
                     "required",
                     "a new cluster has no built-in watchdog, so no node may connect without TLS");
