@@ -31,11 +31,6 @@ record BackendAnswers(Map<Integer, Boolean> byId, Set<Integer> unresolved) {
         UNRESOLVED
     }
 
-    /// The answers of backends whose host names were all resolved.
-    BackendAnswers(Map<Integer, Boolean> byId) {
-        this(byId, Set.of());
-    }
-
     /// Asks all attached backends at the same time.
     static BackendAnswers of(List<Backend> backends) {
         Map<Integer, Task<Result>> asked = new HashMap<>();

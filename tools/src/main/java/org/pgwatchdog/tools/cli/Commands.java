@@ -144,8 +144,7 @@ public final class Commands implements Runnable {
         return withVersion(program)
                 .setCaseInsensitiveEnumValuesAllowed(true)
                 .setUsageHelpAutoWidth(true)
-                .setExecutionExceptionHandler(
-                        (failure, line, _) -> report(failure, line.getErr(), line));
+                .setExecutionExceptionHandler((failure, line, _) -> report(failure, line));
     }
 
     /// Gives every subcommand the version text, because each of them accepts `--version`.
@@ -162,8 +161,8 @@ public final class Commands implements Runnable {
         }
     }
 
-    private static int report(Exception failure, PrintWriter err, CommandLine line)
-            throws Exception {
+    private static int report(Exception failure, CommandLine line) throws Exception {
+        PrintWriter err = line.getErr();
         if (failure instanceof BadConfiguration bad) {
             bad.problems().forEach(err::println);
             return USAGE;

@@ -99,10 +99,7 @@ final class DaemonAddress {
     }
 
     ControlAnswer ask(ControlRequest request) throws IOException, BadConfiguration {
-        Path where = socket();
-        try (var _ = Terminal.waiting("waiting for the daemon")) {
-            return ControlClient.exchange(where, request);
-        }
+        return ask(request, request.answerTimeout());
     }
 
     ControlAnswer ask(ControlRequest request, Duration limit) throws IOException, BadConfiguration {

@@ -163,15 +163,18 @@ abstract class DatabaseStep extends DaemonCommand {
         return OrderJson.reply(answer.data());
     }
 
+    static ControlAnswer answerOf(Reply reply) {
+        return reply.succeeded()
+                ? ControlAnswer.done(reply.text())
+                : ControlAnswer.failed(reply.failure().toString());
+    }
+
     private int finish(Reply first, Executor executor)
             throws IOException, BadConfiguration, InterruptedException {
         if (!first.succeeded()
                 || order().kind().isForLeader()
                 || order().kind().isOfMaintenance()) {
-            return print(
-                    first.succeeded()
-                            ? ControlAnswer.done(first.text())
-                            : ControlAnswer.failed(first.failure().toString()));
+            return print(answerOf(first));
         }
         Reply last = first;
         long heard = System.nanoTime();

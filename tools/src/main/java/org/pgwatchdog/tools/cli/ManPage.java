@@ -1,6 +1,5 @@
 package org.pgwatchdog.tools.cli;
 
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.stream.Collectors;
@@ -80,7 +79,9 @@ final class ManPage {
             examples.forEach(line -> macro(escaped(line.substring(2).stripTrailing())));
             macro(".fi\n.RE");
         }
-        visible(command).forEach(this::command);
+        command.getSubcommands().values().stream()
+                .filter(one -> !one.getCommandSpec().usageMessage().hidden())
+                .forEach(this::command);
     }
 
     private static String synopsis(CommandSpec spec) {
@@ -92,12 +93,6 @@ final class ManPage {
     private void argument(String name, ArgSpec argument) {
         item(escaped(name));
         text(String.join(" ", argument.description()));
-    }
-
-    private static List<CommandLine> visible(CommandLine group) {
-        List<CommandLine> commands = new ArrayList<>(group.getSubcommands().values());
-        commands.removeIf(command -> command.getCommandSpec().usageMessage().hidden());
-        return commands;
     }
 
     private void section(String title) {

@@ -7,7 +7,6 @@ import java.nio.file.Path;
 import java.util.List;
 import org.pgwatchdog.daemon.control.ControlAnswer;
 import org.pgwatchdog.daemon.control.ControlRequest;
-import org.pgwatchdog.replication.Reply;
 import org.pgwatchdog.replication.RollingRestart;
 import org.pgwatchdog.tools.client.Status;
 import picocli.CommandLine.Command;
@@ -58,11 +57,7 @@ final class RestartCommand extends DaemonCommand {
                         order -> DatabaseStep.send(socket, order),
                         line -> out.format("%s%n", Terminal.harmless(hosts.label(line))).flush());
         try (var _ = new LongStepOutput(this::printProgress, -1).watching(socket)) {
-            Reply reply = restart.run(allowDifferences, dryRun);
-            return print(
-                    reply.succeeded()
-                            ? ControlAnswer.done(reply.text())
-                            : ControlAnswer.failed(reply.failure().toString()));
+            return print(DatabaseStep.answerOf(restart.run(allowDifferences, dryRun)));
         } catch (UncheckedIOException e) {
             throw new IOException(
                     "the restart was interrupted, and can be repeated: " + e.getMessage(), e);

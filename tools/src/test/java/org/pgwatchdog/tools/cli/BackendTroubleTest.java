@@ -8,6 +8,7 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.pgwatchdog.core.effect.NoticeLevel;
 import org.pgwatchdog.daemon.status.EventHistory;
@@ -73,6 +74,6 @@ class BackendTroubleTest {
 
     private static BackendTrouble of(String backends, Map<Integer, Boolean> answers) {
         Status status = Status.of(JsonParser.parseString("{backends:[" + backends + "]}"));
-        return BackendTrouble.in(status.backends(), new BackendAnswers(answers));
+        return BackendTrouble.in(status.backends(), new BackendAnswers(answers, Set.of()));
     }
 }

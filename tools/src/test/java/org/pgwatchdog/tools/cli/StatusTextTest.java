@@ -8,6 +8,7 @@ import java.time.Instant;
 import java.time.ZoneOffset;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -545,7 +546,11 @@ class StatusTextTest {
 
     private static String text(JsonObject status, List<HistoryEntry> warnings, boolean colours) {
         return StatusText.of(
-                Status.of(status), new BackendAnswers(Map.of()), warnings, colours, ZoneOffset.UTC);
+                Status.of(status),
+                new BackendAnswers(Map.of(), Set.of()),
+                warnings,
+                colours,
+                ZoneOffset.UTC);
     }
 
     private static String json(String reachable, String zone, String outside, String nodes) {
