@@ -33,10 +33,6 @@ record FencingCheck(WatchdogSettings settings, Path root) {
     private static final Duration LIMIT = Duration.ofSeconds(3);
     private static final String REPAIR = "pgwatchdog setup, then systemctl daemon-reload";
 
-    FencingCheck(WatchdogSettings settings) {
-        this(settings, Path.of("/"));
-    }
-
     List<CheckFinding> look() {
         List<PrimaryFence.Server> servers = LocalServers.of(settings);
         if (servers.isEmpty()) {

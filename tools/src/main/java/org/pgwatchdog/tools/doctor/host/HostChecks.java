@@ -1,14 +1,12 @@
 package org.pgwatchdog.tools.doctor.host;
 
+import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
-import java.util.stream.Stream;
 import org.pgwatchdog.bridge.conf.BridgeSettings;
 import org.pgwatchdog.bridge.conf.WatchdogSettings;
 import org.pgwatchdog.daemon.wiring.VipGuards;
-import org.pgwatchdog.tools.client.Status;
 import org.pgwatchdog.tools.doctor.check.Check;
-import org.pgwatchdog.tools.doctor.check.CheckFinding;
 
 /// The checks of this host and of the servers it talks to, except AWS.
 public final class HostChecks {
@@ -19,99 +17,75 @@ public final class HostChecks {
     /// All checks, in the order of the report.
     public static List<Check> of(NodeSubject subject, DaemonView daemon) {
         WatchdogSettings settings = subject.settings();
+        var network = new NetworkChecks(settings, new SuspendedServers(settings));
+        var local = new LocalPrerequisites(settings);
+        List<Check> checks = new ArrayList<>(host(subject, network, daemon));
+        checks.addAll(databases(subject, network, daemon, local));
+        if (settings.primaryAddressName().isPresent()) {
+            var primary = new PrimaryAddressCheck(settings, daemon, local);
+            checks.add(new Check("primary-address", network.suspended().orElse(primary::look)));
+        }
+        return checks;
+    }
+
+    private static List<Check> host(NodeSubject subject, NetworkChecks network, DaemonView daemon) {
+        WatchdogSettings settings = subject.settings();
         var node = new NodeChecks(subject);
         var address = new LocalAddressChecks(subject);
         var names = new WrittenNames(subject);
-        var network = new NetworkChecks(settings, new SuspendedServers(settings));
         var pool = new PoolChecks(subject);
-        var local = new LocalPrerequisites(settings);
         boolean present = settings.local().present();
         BridgeSettings bridge = settings.bridge();
-        List<Check> host =
-                List.of(
-                        new Check("configuration", _ -> node.configuration()),
-                        new Check("node-id", _ -> node.identity()),
-                        new Check("authkey", _ -> node.key()),
-                        new Check("directories", _ -> node.directories()),
-                        new Check("commands", _ -> new CommandsCheck(subject).look()),
-                        Check.when(
-                                address.isNeeded(),
-                                "the virtual IP is not assigned to an interface of this host",
-                                "vip-interface",
-                                _ -> address.device().alone()),
-                        new Check("devices", _ -> new DevicesCheck(subject).look()),
-                        new Check("privileges", _ -> address.privileges()),
-                        new Check("sandbox", _ -> new SandboxCheck(subject).look()),
-                        Check.when(
-                                subject.vip().address().isPresent(),
-                                "delegate_ip is empty",
-                                "guard",
-                                _ ->
-                                        new GuardCheck(subject, VipGuards.ofThisProcess())
-                                                .look()
-                                                .alone()),
-                        new Check(
-                                "own-ports",
-                                _ -> new OwnPortsCheck(settings, names, daemon).look()),
-                        new Check("peers", _ -> peers(network, daemon.status())),
-                        EncryptionCheck.of(settings, daemon),
-                        HeartbeatsCheck.of(settings, daemon),
-                        new Check("delegate-ip", _ -> new DelegateIpCheck(settings, daemon).look()),
-                        ParametersCheck.of(settings, daemon),
-                        WitnessCheck.of(settings),
-                        new Check("pause", _ -> PauseCheck.finding(daemon.status()).alone()),
-                        new Check("releases", _ -> new ReleasesCheck(subject, daemon).look()),
-                        Check.when(
-                                !settings.lifecheck().trustedServers().isEmpty(),
-                                "trusted_servers is empty",
-                                "trusted-servers",
-                                _ -> network.trustedServers()),
-                        Check.when(
-                                !settings.partition().targets().isEmpty(),
-                                "np_targets is empty",
-                                "np-targets",
-                                _ -> network.partitionTargets()),
-                        Check.when(present, WITNESS, "local-pgpool", _ -> pool.running().alone()),
-                        Check.when(
-                                present, WITNESS, "use-watchdog", _ -> pool.ownWatchdog().alone()),
-                        Check.when(
-                                present && !bridge.pcpUser().isEmpty(),
-                                present ? "bridge_pcp_user is empty" : WITNESS,
-                                "pcp",
-                                _ -> pool.pcp().alone()),
-                        Check.when(
-                                present && bridge.mode() == BridgeSettings.Mode.RELAY,
-                                present ? "bridge_mode is not 'relay'" : WITNESS,
-                                "hooks",
-                                _ -> pool.hooks().alone()));
-        return Stream.of(
-                        host,
-                        databases(subject, network, daemon, local),
-                        primaryAddress(settings, daemon, local, network.suspended()))
-                .flatMap(List::stream)
-                .toList();
-    }
-
-    private static List<Check> primaryAddress(
-            WatchdogSettings settings,
-            DaemonView daemon,
-            LocalPrerequisites local,
-            SuspendedServers suspended) {
-        return settings.primaryAddressName().isEmpty()
-                ? List.of()
-                : List.of(
-                        new Check(
-                                "primary-address",
-                                suspended.orElse(
-                                        new PrimaryAddressCheck(settings, daemon, local)::look)));
-    }
-
-    /// @param known the status of the running daemon, which knows who refuses it
-    static List<CheckFinding> peers(NetworkChecks network, Optional<Status> known) {
-        return Stream.concat(
-                        known.map(PeersCheck::findings).orElse(List.of()).stream(),
-                        network.peers(known).stream())
-                .toList();
+        return List.of(
+                new Check("configuration", _ -> node.configuration()),
+                new Check("node-id", _ -> node.identity()),
+                new Check("authkey", _ -> node.key()),
+                new Check("directories", _ -> node.directories()),
+                new Check("commands", _ -> new CommandsCheck(subject).look()),
+                Check.when(
+                        address.isNeeded(),
+                        "the virtual IP is not assigned to an interface of this host",
+                        "vip-interface",
+                        _ -> address.device().alone()),
+                new Check("devices", _ -> new DevicesCheck(subject).look()),
+                new Check("privileges", _ -> address.privileges()),
+                new Check("sandbox", _ -> new SandboxCheck(subject).look()),
+                Check.when(
+                        subject.vip().address().isPresent(),
+                        "delegate_ip is empty",
+                        "guard",
+                        _ -> new GuardCheck(subject, VipGuards.ofThisProcess()).look().alone()),
+                new Check("own-ports", _ -> new OwnPortsCheck(settings, names, daemon).look()),
+                new Check("peers", _ -> network.peers(daemon.status())),
+                EncryptionCheck.of(settings, daemon),
+                HeartbeatsCheck.of(settings, daemon),
+                new Check("delegate-ip", _ -> new DelegateIpCheck(settings, daemon).look()),
+                ParametersCheck.of(settings, daemon),
+                WitnessCheck.of(settings),
+                new Check("pause", _ -> PauseCheck.finding(daemon.status()).alone()),
+                new Check("releases", _ -> new ReleasesCheck(subject, daemon).look()),
+                Check.when(
+                        !settings.lifecheck().trustedServers().isEmpty(),
+                        "trusted_servers is empty",
+                        "trusted-servers",
+                        _ -> network.trustedServers()),
+                Check.when(
+                        !settings.partition().targets().isEmpty(),
+                        "np_targets is empty",
+                        "np-targets",
+                        _ -> network.partitionTargets()),
+                Check.when(present, WITNESS, "local-pgpool", _ -> pool.running().alone()),
+                Check.when(present, WITNESS, "use-watchdog", _ -> pool.ownWatchdog().alone()),
+                Check.when(
+                        present && !bridge.pcpUser().isEmpty(),
+                        present ? "bridge_pcp_user is empty" : WITNESS,
+                        "pcp",
+                        _ -> pool.pcp().alone()),
+                Check.when(
+                        present && bridge.mode() == BridgeSettings.Mode.RELAY,
+                        present ? "bridge_mode is not 'relay'" : WITNESS,
+                        "hooks",
+                        _ -> pool.hooks().alone()));
     }
 
     private static List<Check> databases(
@@ -146,7 +120,7 @@ public final class HostChecks {
                         bridge.primaryFencing(),
                         "primary_fencing is off",
                         "primary-fencing",
-                        _ -> new FencingCheck(settings).look()),
+                        _ -> new FencingCheck(settings, Path.of("/")).look()),
                 ifManaged(
                         settings,
                         "replication",

@@ -8,6 +8,7 @@ import static org.pgwatchdog.tools.doctor.check.CheckFinding.warn;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
@@ -34,11 +35,13 @@ record NetworkChecks(WatchdogSettings settings, SuspendedServers suspended) {
     /// Time limit for a trusted server's answer to a ping.
     private static final Duration PING_MAX = Duration.ofSeconds(5);
 
-    /// @param known the status of the running daemon
+    /// @param known the status of the running daemon, which knows who refuses it
     List<CheckFinding> peers(Optional<Status> known) {
-        List<CheckFinding> findings =
+        var findings = new ArrayList<>(known.map(PeersCheck::findings).orElse(List.of()));
+        List<CheckFinding> each =
                 sideBySide(settings.cluster().remotes(), node -> peer(node, known));
-        return okIfNone(findings, "there are no other nodes");
+        findings.addAll(okIfNone(each, "there are no other nodes"));
+        return findings;
     }
 
     private static CheckFinding peer(NodeAddress node, Optional<Status> known) {
