@@ -56,11 +56,6 @@ public record SetupPlan(
         }
     }
 
-    /// The findings as text.
-    public List<String> report() {
-        return findings.lines();
-    }
-
     private record Incidental(Action action) implements Action {
         @Override
         public String run() throws IOException {
@@ -91,7 +86,7 @@ public record SetupPlan(
         findings.details().forEach(out);
         SetupReport done;
         try {
-            done = isDryRun ? new SetupReport() : apply();
+            done = isDryRun ? new SetupReport() : write();
         } catch (IOException e) {
             findings.remarks().forEach(out);
             throw e;
@@ -108,22 +103,13 @@ public record SetupPlan(
     }
 
     /// Makes the changes unless this is a dry run, and returns the result for a configuration tool.
+    /// Its `command` is the shell command in `next`, if that has one.
     public JsonOut runForJson(boolean isDryRun) throws IOException {
-        List<String> lines = new ArrayList<>(report());
+        List<String> lines = new ArrayList<>(findings.lines());
         if (!isDryRun) {
-            lines.addAll(write());
+            lines.addAll(write().lines());
         }
         shownKey(isDryRun).ifPresent(lines::add);
-        return toJson().put("dryRun", isDryRun).put("report", lines);
-    }
-
-    /// A dry run does not store the key that it has generated.
-    private Optional<String> shownKey(boolean isDryRun) {
-        return Optional.of(summary.key()).filter(text -> !isDryRun && !text.isEmpty());
-    }
-
-    /// `command` is the shell command in `next`, if it has one.
-    private JsonOut toJson() {
         return new JsonOut()
                 .put("changed", changesHost())
                 .put("files", files.stream().map(change -> change.file().toString()).toList())
@@ -132,7 +118,14 @@ public record SetupPlan(
                         Optional.of(next.replaceFirst(" +# .*", ""))
                                 .filter(text -> text.startsWith("systemctl ")))
                 .put("next", next)
-                .put("warning", lastWarning);
+                .put("warning", lastWarning)
+                .put("dryRun", isDryRun)
+                .put("report", lines);
+    }
+
+    /// A dry run does not store the key that it has generated.
+    private Optional<String> shownKey(boolean isDryRun) {
+        return Optional.of(summary.key()).filter(text -> !isDryRun && !text.isEmpty());
     }
 
     /// The same plan, in which root writes no file whose path another user can redirect.
@@ -149,11 +142,7 @@ public record SetupPlan(
     /// Makes the preparations, writes all files, and then does the rest.
     ///
     /// @return one line for each written file
-    public List<String> write() throws IOException {
-        return apply().lines();
-    }
-
-    private SetupReport apply() throws IOException {
+    private SetupReport write() throws IOException {
         var written = new SetupReport();
         for (Action preparation : preparations) {
             written.add(preparation.run());
