@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Optional;
 import org.pgwatchdog.daemon.wiring.PoolProgram;
 import org.pgwatchdog.replication.hba.OwnHostAlias;
+import org.pgwatchdog.vip.aws.Cidr;
 
 /// What `setup` finds out about this host.
 ///
@@ -46,16 +47,7 @@ record Host(
     record Network(String device, InetAddress address, int prefixLength) {
         /// Whether `other` is in the same network.
         boolean contains(InetAddress other) {
-            byte[] own = address.getAddress();
-            byte[] their = other.getAddress();
-            if (own.length != their.length || address.isLoopbackAddress()) {
-                return false;
-            }
-            int whole = prefixLength / 8;
-            int rest = prefixLength % 8;
-            int mask = 0xff00 >> rest;
-            return Arrays.equals(own, 0, whole, their, 0, whole)
-                    && (rest == 0 || ((own[whole] ^ their[whole]) & mask & 0xff) == 0);
+            return !address.isLoopbackAddress() && new Cidr(address, prefixLength).contains(other);
         }
     }
 
