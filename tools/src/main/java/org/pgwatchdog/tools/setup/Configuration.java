@@ -69,32 +69,19 @@ record Configuration(
                             + " is for Pgpool-II 3.2, whose watchdog is not supported; see docs/pgpool/migration.md");
         }
         boolean isLegacy = isNode && !release.equals(Optional.of(OldRelease.V3_5_TO_4_1));
-        if (release.isEmpty() || isLegacy) {
-            return new Configuration(
-                    poolFile,
-                    original,
-                    original,
-                    release,
-                    Optional.empty(),
-                    ownFile,
-                    own,
-                    program,
-                    inherited);
-        }
-        String converted = convert(poolFile, release);
+        Optional<String> converted =
+                release.isEmpty() || isLegacy
+                        ? Optional.empty()
+                        : Optional.of(convert(poolFile, release));
+        PgpoolConf pool = converted.isPresent() ? parse(converted.get()) : original;
+        return new Configuration(
+                poolFile, original, pool, release, converted, ownFile, own, program, inherited);
+    }
+
+    private static PgpoolConf parse(String converted) throws SetupRefusal, IOException {
         Path copy = Files.createTempFile("pgwatchdog-setup", ".conf");
         try {
-            Files.write(copy, converted.getBytes(StandardCharsets.ISO_8859_1));
-            return new Configuration(
-                    poolFile,
-                    original,
-                    readable(copy),
-                    release,
-                    Optional.of(converted),
-                    ownFile,
-                    own,
-                    program,
-                    inherited);
+            return readable(Files.write(copy, converted.getBytes(StandardCharsets.ISO_8859_1)));
         } finally {
             Files.delete(copy);
         }
