@@ -65,7 +65,9 @@ final class AwsChanges {
                     String.join(",", vpc.routeTables()),
                     "the route tables in use in " + vpc.id() + "; --route-tables selects others");
         } catch (IOException failed) {
-            throw refusal(List.of("could not find the route tables: " + failed.getMessage()));
+            throw new SetupRefusal(
+                    List.of("could not find the route tables: " + failed.getMessage()),
+                    "nothing was changed");
         }
     }
 
@@ -99,7 +101,7 @@ final class AwsChanges {
         AwsPreparation.Outcome found = aws.examine();
         boolean edits = request.method().editsAws();
         if (!found.errors().isEmpty() && (edits || (mayRefuse && found.isMisconfigured()))) {
-            throw refusal(found.errors());
+            throw new SetupRefusal(found.errors(), "nothing was changed");
         }
         if (!found.calls().isEmpty()) {
             report.add("for AWS:");
@@ -135,11 +137,6 @@ final class AwsChanges {
     private boolean canCall(WatchdogSettings settings) {
         return (host.isOnEc2() && request.isForThisHost())
                 || settings.aws().imdsEndpoint().isPresent();
-    }
-
-    private static SetupRefusal refusal(List<String> errors) {
-        return new SetupRefusal(
-                Stream.concat(errors.stream(), Stream.of("nothing was changed")).toList());
     }
 
     SetupReport report() {

@@ -40,10 +40,7 @@ record ConflictCheck(
         }
         if (found.stream().anyMatch(Conflict::isFatal)) {
             throw new SetupRefusal(
-                    Stream.concat(
-                                    found.stream().map(Conflict::text),
-                                    Stream.of("nothing was changed"))
-                            .toList());
+                    found.stream().map(Conflict::text).toList(), "nothing was changed");
         }
         var report = new SetupReport();
         report.addAll(plan.findings());

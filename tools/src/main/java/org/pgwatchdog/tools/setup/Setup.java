@@ -279,12 +279,9 @@ public final class Setup {
                     : asStandby();
         } catch (SetupRefusal e) {
             throw new SetupRefusal(
-                    Stream.concat(
-                                    e.lines().stream(),
-                                    Stream.of(
-                                            "the cluster lists this host as joining. Repeat this command, or run on a member: pgwatchdog node remove "
-                                                    + name))
-                            .toList());
+                    e.lines(),
+                    "the cluster lists this host as joining. Repeat this command, or run on a member: pgwatchdog node remove "
+                            + name);
         }
     }
 

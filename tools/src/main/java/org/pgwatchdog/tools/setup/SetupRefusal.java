@@ -1,6 +1,7 @@
 package org.pgwatchdog.tools.setup;
 
 import java.util.List;
+import java.util.stream.Stream;
 
 /// Thrown if `setup` cannot create a configuration.
 public final class SetupRefusal extends Exception {
@@ -16,6 +17,11 @@ public final class SetupRefusal extends Exception {
 
     SetupRefusal(String line) {
         this(List.of(line));
+    }
+
+    /// The same with a last line, which says what has become of the run.
+    SetupRefusal(List<String> lines, String last) {
+        this(Stream.concat(lines.stream(), Stream.of(last)).toList());
     }
 
     /// The problem and the remedy.
