@@ -77,15 +77,14 @@ final class ClientDefaults {
 
     /// A server that cannot be asked is reported when its prerequisites are checked.
     private int maxConnections(PostgresScan.Server found) {
-        if (!request.root().equals(Path.of("/"))) {
+        if (!request.isForThisHost()) {
             return MAX_CONNECTIONS_DEFAULT;
         }
         try {
             LocalServer server = new LocalServer(0, found.data(), found.data());
             List<List<String>> rows =
-                    Delegates.as(
-                            Delegates.ofThisHost().forServer(found.data()),
-                            () -> server.askAsOwner("SHOW max_connections"));
+                    Delegates.asOwnerOf(
+                            found.data(), () -> server.askAsOwner("SHOW max_connections"));
             return rows.stream()
                     .map(List::getFirst)
                     .filter(text -> text.matches("[0-9]{1,9}"))

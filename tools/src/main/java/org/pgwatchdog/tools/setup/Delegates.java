@@ -35,6 +35,12 @@ record Delegates(List<Account> users) {
         return user.isPresent() ? user.get().call(work) : work.call();
     }
 
+    /// Does the work as the user [#forServer] of this data directory.
+    static <T, E extends Exception> T asOwnerOf(Path data, Account.Work<T, E> work)
+            throws IOException, E {
+        return as(ofThisHost().forServer(data), work);
+    }
+
     /// The user who can make this path lead to another file.
     Optional<Account> forLocation(Path file) throws IOException {
         for (Account user : users) {

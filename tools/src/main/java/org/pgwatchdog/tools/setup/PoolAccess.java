@@ -63,6 +63,8 @@ final class PoolAccess {
         Optional<String> primary = request.replication().primary();
         if (request.access().updates()) {
             update();
+        } else if (isNew && !request.isForThisHost()) {
+            useDefault(List.of("postgres"));
         } else if (isNew && isPrimary) {
             forPrimary();
         } else if (isNew) {
@@ -95,10 +97,6 @@ final class PoolAccess {
     }
 
     private void forPrimary() throws SetupRefusal, IOException {
-        if (!request.isForThisHost()) {
-            useDefault(List.of("postgres"));
-            return;
-        }
         ServerAccess server = server();
         if (!server.isInUse()) {
             useDefault(server.superusers());
@@ -133,10 +131,6 @@ final class PoolAccess {
     }
 
     private void forStandby(String primary) throws SetupRefusal, IOException {
-        if (!request.isForThisHost()) {
-            useDefault(List.of("postgres"));
-            return;
-        }
         boolean isUnedited = PoolRules.isUnedited(present);
         Optional<String> shared;
         try {
@@ -280,9 +274,7 @@ final class PoolAccess {
     private ServerAccess server() throws SetupRefusal, IOException {
         Path data = PostgresScan.onlyRunning(request.root()).data();
         try {
-            return Delegates.as(
-                    Delegates.ofThisHost().forServer(data),
-                    () -> ServerAccess.of(new LocalServer(0, data, data)));
+            return Delegates.asOwnerOf(data, () -> ServerAccess.of(new LocalServer(0, data, data)));
         } catch (IOException e) {
             throw new SetupRefusal(
                     "the access rules of PostgreSQL in "

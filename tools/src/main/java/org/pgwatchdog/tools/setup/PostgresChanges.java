@@ -63,9 +63,7 @@ final class PostgresChanges {
         actions.addAll(passwords.actions());
         lacking = passwords.isLacking();
         Map<Integer, LocalServer> servers =
-                request.root().equals(Path.of("/"))
-                        ? ReplicationWiring.serversOf(settings)
-                        : Map.of();
+                request.isForThisHost() ? ReplicationWiring.serversOf(settings) : Map.of();
         if (servers.isEmpty()) {
             report.add(
                     "no PostgreSQL was checked: no backend with a backend_data_directory<N> is on this host");

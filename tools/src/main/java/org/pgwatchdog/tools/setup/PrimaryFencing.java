@@ -9,7 +9,6 @@ import java.util.List;
 import java.util.Optional;
 import org.pgwatchdog.bridge.conf.StandardFiles;
 import org.pgwatchdog.bridge.conf.WatchdogSettings;
-import org.pgwatchdog.command.Account;
 import org.pgwatchdog.core.model.BackendStatuses;
 import org.pgwatchdog.daemon.placement.LocalServers;
 import org.pgwatchdog.daemon.service.FenceDropIn;
@@ -101,17 +100,14 @@ record PrimaryFencing(Configuration conf, Host host, SetupRequest request, List<
             return Optional.empty();
         }
         try {
-            int version = asOwner(data, new DataDirectory(onDisk(data))::version);
+            int version =
+                    Delegates.asOwnerOf(onDisk(data), new DataDirectory(onDisk(data))::version);
             return version < VERSION_MIN
                     ? Optional.of("it needs PostgreSQL " + VERSION_MIN + " or newer")
                     : Optional.empty();
         } catch (IOException e) {
             return Optional.of(String.valueOf(e.getMessage()));
         }
-    }
-
-    private <T> T asOwner(Path data, Account.Work<T, IOException> work) throws IOException {
-        return Delegates.as(Delegates.ofThisHost().forServer(onDisk(data)), work);
     }
 
     /// The files for PostgreSQL's units, if it is on.
@@ -126,7 +122,8 @@ record PrimaryFencing(Configuration conf, Host host, SetupRequest request, List<
                         : Path.of(StandardFiles.STATE_DIRECTORY);
         for (PrimaryFence.Server server : LocalServers.of(settings)) {
             Path data = server.dataDirectory();
-            Optional<String> unit = asOwner(data, () -> PostgresUnit.of(request.root(), data));
+            Optional<String> unit =
+                    Delegates.asOwnerOf(onDisk(data), () -> PostgresUnit.of(request.root(), data));
             if (unit.isEmpty()) {
                 notes.add(
                         "no systemd unit starts the PostgreSQL in "

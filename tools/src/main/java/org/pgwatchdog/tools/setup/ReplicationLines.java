@@ -122,7 +122,7 @@ final class ReplicationLines {
             forPool.put("backend_application_name" + id, "backend" + id);
         }
         String primary = request.replication().primary().orElseThrow();
-        if (request.root().equals(Path.of("/")) && host.networkOf(primary).isEmpty()) {
+        if (request.isForThisHost() && host.networkOf(primary).isEmpty()) {
             roles.join(primary, found.getFirst().port());
         }
         if (conf.text("connect_timeout").isEmpty()) {
