@@ -233,10 +233,20 @@ public final class LocalFencing
             roles().ifPresent(now -> {
                 beforeReport.run();
                 changed.run();
-                core.accept(now.read(servers, host()));
+                Event.DatabasesGuarded guarded = now.read(servers, host());
+                keepHeld(guarded.held());
+                core.accept(guarded);
                 host().storeMistakenPromotions(now.unpermitted().mistaken());
             });
         }
+    }
+
+    /// The fence lists a restarted primary as a standby before the start command returns, which can take seconds. The leader would
+    /// withhold the successor's permit if the server were not reported as held back in that time.
+    private synchronized void keepHeld(List<PrimaryRole> held) {
+        held.stream()
+                .filter(one -> ending.contains(one.backend()) && !primaries.contains(one.backend()))
+                .forEach(one -> ended.putIfAbsent(one.backend(), one.timeline()));
     }
 
     private synchronized Optional<Roles> roles() {
@@ -260,7 +270,7 @@ public final class LocalFencing
             Map<Integer, Integer> ended,
             UnpermittedPrimaries unpermitted) {
         /// Adds the timelines from the servers' files.
-        Event read(List<PrimaryFence.Server> servers, FencedHost host) {
+        Event.DatabasesGuarded read(List<PrimaryFence.Server> servers, FencedHost host) {
             List<Integer> all = servers.stream().map(PrimaryFence.Server::backend).toList();
             List<PrimaryRole> running = new ArrayList<>();
             List<PrimaryRole> held = new ArrayList<>();

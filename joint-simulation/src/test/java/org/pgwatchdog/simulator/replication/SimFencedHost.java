@@ -21,6 +21,9 @@ final class SimFencedHost implements FencedHost, Fence {
     private static final int NONE = -1;
     private static final long NANOS = 1_000_000;
 
+    /// How long Debian's start command continues to run after the server has started.
+    private static final int START_COMMAND = 2100;
+
     private final World world;
     private final SimDaemon daemon;
     private final SimFence fence;
@@ -188,9 +191,11 @@ final class SimFencedHost implements FencedHost, Fence {
         database.markStandby();
         database.heldBack = false;
         daemon.spend(restarts ? 100 : 1, restarts ? 1500 : 20);
-        return restarts && database.start(true)
-                ? new Outcome.RunsAsStandby()
-                : new Outcome.Stopped();
+        if (!restarts || !database.start(true)) {
+            return new Outcome.Stopped();
+        }
+        daemon.spend(START_COMMAND, START_COMMAND);
+        return new Outcome.RunsAsStandby();
     }
 
     @Override
