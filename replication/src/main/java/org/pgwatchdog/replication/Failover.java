@@ -455,6 +455,7 @@ final class Failover {
         epoch = itsEpoch;
         succession.recordIs(current.base());
         succession.promotionsAre(current.promotions().with(itsEpoch));
+        succession.chooseOnlyAmong(current::admitsAsPrimary);
     }
 
     private boolean heard(Reply reply) {

@@ -43,6 +43,9 @@ final class Observer {
                         "preferBesideLeader",
                         (twin, call) -> twin.preferBesideLeader(call.argument(IntPredicate.class))),
                 mirror(
+                        "chooseOnlyAmong",
+                        (twin, call) -> twin.chooseOnlyAmong(call.argument(IntPredicate.class))),
+                mirror(
                         "primaryWasLast",
                         (twin, call) -> twin.primaryWasLast(call.argument(Report.class))),
                 mirror(

@@ -18,8 +18,8 @@ final class SiteRun {
     private static final long FAULTS = 60_000;
 
     final World world;
+    final JointRun run;
     private final MemberRun members;
-    private final JointRun run;
 
     SiteRun(World world) {
         this.world = world;
@@ -120,7 +120,7 @@ final class SiteRun {
         });
     }
 
-    private void addSecondSite() {
+    void addSecondSite() {
         world.hosts.subList(world.founders, world.hosts.size()).forEach(host -> host.site = SECOND);
         int size = world.founders + (world.chance.below(2) == 0 ? 1 : 3);
         while (members.ids().size() < size) {
@@ -131,7 +131,7 @@ final class SiteRun {
         run.awaitRecovery("with two sites");
     }
 
-    private CompletableFuture<String> beginSwitchover() {
+    CompletableFuture<String> beginSwitchover() {
         String site =
                 world.checker.lastMembers().activeSite().equals(SECOND)
                         ? Member.FIRST_SITE
@@ -139,7 +139,7 @@ final class SiteRun {
         return members.orderLeader("switch to " + site, node -> node.switchTo(site));
     }
 
-    private List<SimPostgres> serversAt(String site) {
+    List<SimPostgres> serversAt(String site) {
         return members.ids().stream()
                 .map(world.databases::get)
                 .filter(one -> one.host.site.equals(site))

@@ -1,12 +1,10 @@
 package org.pgwatchdog.replication.epoch;
 
 import java.util.Collections;
-import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.stream.Stream;
 import org.pgwatchdog.database.WalPosition;
 import org.pgwatchdog.replication.membership.Member;
 import org.pgwatchdog.replication.membership.Members;
@@ -58,23 +56,34 @@ public record FullRecord(
         if (!members.isStored()) {
             return true;
         }
-        List<Integer> voters = members.votersBeside(next.base.primary());
-        return respectsSites(next)
-                && Stream.concat(Stream.of(next.base.primary()), next.base.standbys().stream())
-                        .allMatch(id -> reliesOn(id) || voters.contains(id));
+        int primary = next.base.primary();
+        boolean keepsPrimary =
+                primary == base.primary() && next.epoch().number() == epoch().number();
+        return (keepsPrimary || (admitsAsPrimary(primary) && respectsSites(next)))
+                && next.base.standbys().stream().allMatch(id -> mayHaveRoleBeside(id, primary));
     }
 
-    /// The primary moves to another site only by a choice that is verified later, and never moves back during the same site switchover.
+    /// Whether the next version may choose this backend. The primary never moves back during the same site switchover.
+    public boolean admitsAsPrimary(int id) {
+        boolean movesBack =
+                members.is(id, Member.Stage.YIELDING)
+                        && !members.is(base.primary(), Member.Stage.YIELDING);
+        return !members.isStored()
+                || (mayHaveRoleBeside(id, id)
+                        && !movesBack
+                        && !members.is(id, Member.Stage.REMOTE));
+    }
+
+    private boolean mayHaveRoleBeside(int id, int primary) {
+        return reliesOn(id) || members.votersBeside(primary).contains(id);
+    }
+
+    /// The primary moves to another site only by a choice that is verified later.
     private boolean respectsSites(FullRecord next) {
         int primary = next.base.primary();
-        if (primary == base.primary() && next.epoch().number() == epoch().number()) {
-            return true;
-        }
-        if (members.is(primary, Member.Stage.YIELDING)) {
-            return members.is(base.primary(), Member.Stage.YIELDING);
-        }
-        return !members.is(primary, Member.Stage.REMOTE)
-                && (members.yieldingSite().isEmpty() || next.epoch().awaitsVerificationOf(primary));
+        return members.yieldingSite().isEmpty()
+                || members.is(primary, Member.Stage.YIELDING)
+                || next.epoch().awaitsVerificationOf(primary);
     }
 
     /// Whether a majority at this site may end the site switchover in its own favor, if this is the latest version that it has. This is

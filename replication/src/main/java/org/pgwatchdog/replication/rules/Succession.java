@@ -70,6 +70,7 @@ public final class Succession {
     private boolean planned;
     private boolean unfenced;
     private IntPredicate besideLeader = _ -> false;
+    private IntPredicate admitted = _ -> true;
     private boolean catchUpFailed;
     private boolean awaitsAttachment;
     private boolean maintenance;
@@ -216,6 +217,11 @@ public final class Succession {
     @SuppressWarnings("exports")
     public void promotionsAre(Promotions current) {
         promotions = current;
+    }
+
+    /// Sets the backends that the next version of that record may name as the primary. Others can only supply WAL.
+    public void chooseOnlyAmong(IntPredicate backends) {
+        admitted = backends;
     }
 
     /// How much WAL the standbys were known to lack when they were last compared.
@@ -770,6 +776,9 @@ public final class Succession {
     }
 
     private Optional<String> objection(Report one) {
+        if (!admitted.test(one.backend())) {
+            return Optional.of("its host is not a voting member at the active site");
+        }
         return isForced(one) || one.backend() == promoted
                 ? Optional.empty()
                 : Fitness.objection(one, wish.lastPrimary());
