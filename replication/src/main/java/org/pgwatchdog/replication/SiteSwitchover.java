@@ -38,11 +38,16 @@ final class SiteSwitchover {
                 + former
                 + ": pgwatchdog site switchover "
                 + former
-                + "; if it is too late for that and the link stays down, run at site "
-                + next
+                + "; if it is too late for that and the link stays down, "
+                + adviceToForce(members);
+    }
+
+    private static String adviceToForce(Members members) {
+        return "run at site "
+                + members.activeSite()
                 + ": pgwatchdog force-quorum --keep "
                 + members.all().stream()
-                        .filter(one -> one.isAt(next))
+                        .filter(one -> one.isAt(members.activeSite()))
                         .map(Member::host)
                         .collect(Collectors.joining(","));
     }
@@ -75,16 +80,22 @@ final class SiteSwitchover {
                             + advice(members, databases.records().known()));
         }
         if (!settle(members, site)) {
-            FullRecord record = databases.records().known();
-            String cause =
-                    site.equals(members.activeSite())
-                            ? "it is not certain that the other site has handed over"
-                            : "it is too late to undo the site switchover";
-            throw StepFailure.of(
-                    record.maySettleAt(site)
-                            ? "a majority at this site has not confirmed the change; repeat the command on each of its hosts"
-                            : cause + "; " + advice(members, record));
+            throw StepFailure.of(whyNotSettled(members, site, databases.records().known()));
         }
+    }
+
+    private static String whyNotSettled(Members members, String site, FullRecord record) {
+        if (record.maySettleAt(site)) {
+            return "a majority at this site has not confirmed the change; repeat the command on each of its hosts";
+        }
+        if (site.equals(members.activeSite())) {
+            return "it is not certain that the other site has handed over; "
+                    + advice(members, record);
+        }
+        return "it is too late to undo the site switchover; "
+                + (record.maySettleAt(members.activeSite())
+                        ? advice(members, record)
+                        : "if the link stays down, " + adviceToForce(members));
     }
 
     /// A leader keeps its quorum for some time after the link has failed, so the record is read too.
