@@ -115,6 +115,11 @@ public interface Cluster {
     /// once.
     default void shutdownProgressed(int backend) {}
 
+    /// Whether this leader is attaching, detaching or replacing a backend. Returns at once.
+    default boolean isChangingBackends() {
+        return false;
+    }
+
     /// Whether this leader has begun to replace the primary, which leads to [Replication#failOver]. Returns at once.
     default boolean isReplacingPrimary() {
         return false;

@@ -21,6 +21,9 @@ record Switchover(ClusterServers databases, Cluster cluster, SwitchoverProgress 
     /// How long the leader itself waits for a standby. The shutdown unit of earlier releases gives up after a minute.
     private static final Duration OWN_PREPARATION = Duration.ofSeconds(30);
 
+    /// How long a switchover lets other events go first. Each attachment takes seconds if the primary is at another site.
+    private static final Duration OTHER_EVENTS = Duration.ofSeconds(10);
+
     /// How the part of this node has ended.
     sealed interface Outcome {
         record Ended(Reply reply) implements Outcome {}
@@ -51,6 +54,11 @@ record Switchover(ClusterServers databases, Cluster cluster, SwitchoverProgress 
         } catch (Preparation.Failure e) {
             throw new StepFailure(e.trouble());
         }
+    }
+
+    /// The leader carries out one event at a time, and clients are held from the moment at which a switchover joins that queue.
+    static void awaitOtherEvents(Cluster cluster) {
+        boolean _ = Polling.until(OTHER_EVENTS, () -> !cluster.isChangingBackends());
     }
 
     /// @param request a prepared [Order.Kind#SWITCH_OVER], or [Order.Kind#LEAVE] if the host of the primary is shutting down

@@ -116,15 +116,19 @@ final class SwitchoverTest {
     }
 
     @Test
-    void theAnswerWaitsForTheLeadersPgpool() throws Exception {
+    void itBeginsAfterOtherEventsAndTheAnswerWaitsForTheLeadersPgpool() throws Exception {
         try (Trio trio = new Trio().form()) {
+            trio.otherEvents.set(5);
             trio.poolBehind.set(5);
+            List<Integer> eventsAtPromotion = new CopyOnWriteArrayList<>();
+            trio.beforePromotion = _ -> eventsAtPromotion.add(trio.otherEvents.get());
 
             Reply reply = trio.leader().carryOut(Order.of(Order.Kind.SWITCH_OVER, -1, 1));
 
             assertThat(reply.text())
                     .startsWith("backend 1 is the primary now")
                     .doesNotContain("Pgpool-II");
+            assertThat(eventsAtPromotion).containsOnly(0);
             assertThat(trio.poolBehind).hasValue(0);
         }
     }

@@ -101,6 +101,9 @@ final class Trio implements AutoCloseable {
     /// How many more times the leader reports that its Pgpool-II is still changing its backends.
     final AtomicInteger poolBehind = new AtomicInteger();
 
+    /// How many more times the leader reports that it is carrying out another event.
+    final AtomicInteger otherEvents = new AtomicInteger();
+
     long slotLimit = 1L << 30;
     SlotPolicy slotPolicy = SlotPolicy.DEFAULT;
     boolean autoCopy;
@@ -600,6 +603,11 @@ final class Trio implements AutoCloseable {
             return Optional.of(failOver(successor))
                     .filter(reply -> !reply.succeeded())
                     .map(reply -> reply.failure().toString());
+        }
+
+        @Override
+        public boolean isChangingBackends() {
+            return otherEvents.getAndUpdate(times -> Math.max(0, times - 1)) > 0;
         }
 
         @Override

@@ -427,6 +427,11 @@ final class NodeCluster implements Cluster, Nodes {
     }
 
     @Override
+    public boolean isChangingBackends() {
+        return bridge.isChangingBackends();
+    }
+
+    @Override
     public boolean isReplacingPrimary() {
         return bridge.isReplacingPrimary();
     }

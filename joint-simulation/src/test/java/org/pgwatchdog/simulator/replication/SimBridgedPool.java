@@ -93,6 +93,10 @@ final class SimBridgedPool {
         return failingOver;
     }
 
+    boolean isChangingBackends() {
+        return engine.isChangingBackends();
+    }
+
     boolean isReplacingPrimary() {
         return engine.isReplacingPrimary();
     }

@@ -290,6 +290,11 @@ record SimNodeCluster(SimDaemon daemon) implements Cluster, EvidenceSource {
     }
 
     @Override
+    public boolean isChangingBackends() {
+        return node().bridge.isChangingBackends();
+    }
+
+    @Override
     public boolean isReplacingPrimary() {
         return node().bridge.isReplacingPrimary();
     }

@@ -75,7 +75,7 @@ public final class BridgeEngine {
         sources = new ChangeSources(state, desiredChanges, callers, own, blackout);
         primaryOnly = new PrimaryOnlyPlan(state, desiredChanges);
         reconciler = new PoolReconciler(state, desiredChanges, sources, own, blackout, primaryOnly);
-        follow = new FollowPrimary(state, reconciler::lagsBehind, this::failsOver);
+        follow = new FollowPrimary(state, reconciler::lagsBehind, this::isChangingBackends);
         second = new SecondPrimary(state);
         execution = new FailoverExecutor(state, follow, second, checks);
         quarantine = new QuarantineWatch(state);
@@ -110,7 +110,8 @@ public final class BridgeEngine {
         return execution.isResuming();
     }
 
-    private boolean failsOver() {
+    /// Whether this leader is carrying out an event, behind which any further request would be queued.
+    public boolean isChangingBackends() {
         return !execution.isIdle();
     }
 

@@ -53,6 +53,7 @@ public final class PoolBridge implements AutoCloseable {
     private final Thread thread;
     private volatile boolean closed;
     private volatile boolean poolBehind;
+    private volatile boolean changingBackends;
     private volatile boolean replacingPrimary;
     private volatile boolean resumingFailover;
     private volatile Consumer<PoolChange> beforeChange = _ -> {};
@@ -183,6 +184,11 @@ public final class PoolBridge implements AutoCloseable {
         return poolBehind;
     }
 
+    /// The result of [BridgeEngine#isChangingBackends] after the last step.
+    public boolean isChangingBackends() {
+        return changingBackends;
+    }
+
     /// The result of [BridgeEngine#isReplacingPrimary] after the last step.
     public boolean isReplacingPrimary() {
         return replacingPrimary;
@@ -216,6 +222,7 @@ public final class PoolBridge implements AutoCloseable {
                 BridgeEvent next = event == null ? new BridgeEvent.Tick() : event;
                 List<BridgeAction> actions = engine.step(clock.get(), next);
                 poolBehind = engine.isPoolBehind();
+                changingBackends = engine.isChangingBackends();
                 replacingPrimary = engine.isReplacingPrimary();
                 resumingFailover = engine.isResumingFailover();
                 actions.forEach(this::carryOut);
