@@ -414,7 +414,6 @@ public final class Replication implements AutoCloseable {
     private Reply switchOver(Order request) throws StepFailure {
         requireIdleLeader();
         Order prepared = Switchover.prepared(request, this::carryOut);
-        Switchover.awaitOtherEvents(cluster);
         if (!switching.compareAndSet(false, true)) {
             throw StepFailure.of("another switchover is in progress");
         }

@@ -56,11 +56,6 @@ record Switchover(ClusterServers databases, Cluster cluster, SwitchoverProgress 
         }
     }
 
-    /// The leader carries out one event at a time, and clients are held from the moment at which a switchover joins that queue.
-    static void awaitOtherEvents(Cluster cluster) {
-        boolean _ = Polling.until(OTHER_EVENTS, () -> !cluster.isChangingBackends());
-    }
-
     /// @param request a prepared [Order.Kind#SWITCH_OVER], or [Order.Kind#LEAVE] if the host of the primary is shutting down
     Outcome run(Order request) throws StepFailure {
         if (isTakenOver(request.backend(), request.other())) {
@@ -95,6 +90,8 @@ record Switchover(ClusterServers databases, Cluster cluster, SwitchoverProgress 
     }
 
     private Outcome execute(Order request, int old, int successor) throws StepFailure {
+        // Clients are held while the request waits in the leader's queue.
+        boolean _ = Polling.until(OTHER_EVENTS, () -> !cluster.isChangingBackends());
         progress.reset();
         Optional<String> refusal = cluster.switchOver(successor);
         if (refusal.isPresent() && !succeedsLater(old, successor)) {
