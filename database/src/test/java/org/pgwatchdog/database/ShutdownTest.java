@@ -3,6 +3,9 @@ package org.pgwatchdog.database;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import java.net.UnixDomainSocketAddress;
+import java.nio.ByteBuffer;
+import java.nio.channels.SocketChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -166,6 +169,33 @@ class ShutdownTest {
 
             assertThat(shutdown).succeedsWithin(LIMIT);
             awaitShutdownCheckpoint(servers, 1);
+            assertShutDownCleanly(servers, 0);
+        }
+    }
+
+    @Test
+    void silentClientThatConnectsDuringTheShutdownDoesNotDelayIt() throws Exception {
+        try (SocketServers servers = new SocketServers("logging_collector = on")) {
+            String checkpointer = servers.sql(0, BusyCheckpointer.PID);
+            Path pidFile = servers.data(0).path().resolve("postmaster.pid");
+            var socket = UnixDomainSocketAddress.of(servers.home().resolve(".s.PGSQL.5000"));
+            var shutdown =
+                    new FutureTask<>(() -> {
+                        Shutdown.stop(servers.data(0), LIMIT);
+                        return true;
+                    });
+            servers.sh("kill -STOP " + checkpointer);
+            new Thread(shutdown).start();
+            until(() -> Files.readString(pidFile).contains("stopping"));
+
+            try (var client = SocketChannel.open(socket)) {
+                // The answer to an SSLRequest proves that a child serves this connection.
+                client.write(ByteBuffer.allocate(8).putInt(8).putInt(80877103).flip());
+                assertThat(client.read(ByteBuffer.allocate(1))).isOne();
+                servers.sh("kill -CONT " + checkpointer);
+
+                assertThat(shutdown).succeedsWithin(LIMIT);
+            }
             assertShutDownCleanly(servers, 0);
         }
     }

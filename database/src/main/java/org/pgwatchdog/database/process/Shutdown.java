@@ -19,14 +19,14 @@ import org.pgwatchdog.database.files.Timeouts;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// A fast shutdown that continues while it makes progress, but that neither a standby nor the WAL archive can block. An
+/// A fast shutdown that continues while it makes progress, but that no standby, WAL archive or client can block. An
 /// instance is used once, and blocks.
 ///
 /// PostgreSQL waits for other hosts twice during a fast shutdown. Before the shutdown checkpoint, it waits until no WAL
 /// sender has output pending. After the checkpoint, it waits until the standbys have confirmed all WAL and the archiver has
 /// finished. This class ends the first wait by terminating WAL senders, and the second by an immediate shutdown. At that
 /// point `pg_control` already says "shut down", so the next start needs no crash recovery. A standby can also wait for its WAL
-/// receiver; see [WalReceivers#terminate].
+/// receiver; see [WalReceivers#terminate]. Any server can wait for [RefusedConnections].
 public final class Shutdown {
     private static final Logger LOG = LoggerFactory.getLogger(Shutdown.class);
 
@@ -197,11 +197,17 @@ public final class Shutdown {
     }
 
     private boolean awaitExit(Duration limit) throws InterruptedIOException {
-        boolean over = Timeouts.await(limit, this::isOver);
-        if (!over && Thread.currentThread().isInterrupted()) {
-            throw new InterruptedIOException("interrupted while PostgreSQL was shutting down");
+        var time = new TimeLimit(limit);
+        while (!Timeouts.await(POLL, this::isOver)) {
+            if (Thread.currentThread().isInterrupted()) {
+                throw new InterruptedIOException("interrupted while PostgreSQL was shutting down");
+            }
+            RefusedConnections.terminateIfLast(postmaster);
+            if (time.spent()) {
+                return false;
+            }
         }
-        return over;
+        return true;
     }
 
     private boolean isOver() {
