@@ -66,8 +66,10 @@ public final class LocalFencing
     private volatile CompletableFuture<Boolean> permitted = new CompletableFuture<>();
     private final SortedMap<Integer, Integer> ended = new TreeMap<>();
 
-    /// Those that this node is ending itself.
-    private final SortedSet<Integer> ending = new TreeSet<>();
+    /// The servers that this node is terminating, each with the number of that attempt.
+    private final SortedMap<Integer, Long> ending = new TreeMap<>();
+
+    private long attempts;
 
     private final UnpermittedPrimaries unpermitted;
 
@@ -245,7 +247,8 @@ public final class LocalFencing
     /// withhold the successor's permit if the server were not reported as held back in that time.
     private synchronized void keepHeld(List<PrimaryRole> held) {
         held.stream()
-                .filter(one -> ending.contains(one.backend()) && !primaries.contains(one.backend()))
+                .filter(one ->
+                        ending.containsKey(one.backend()) && !primaries.contains(one.backend()))
                 .forEach(one -> ended.putIfAbsent(one.backend(), one.timeline()));
     }
 
@@ -316,7 +319,7 @@ public final class LocalFencing
                 servers.stream()
                         .filter(server -> primaries.contains(server.backend()))
                         .filter(server -> !backends.contains(server.backend()))
-                        .filter(server -> !ending.contains(server.backend()))
+                        .filter(server -> !ending.containsKey(server.backend()))
                         .toList();
         if (!until.equals(MonotonicTime.ZERO)) {
             for (int id : backends) {
@@ -329,6 +332,8 @@ public final class LocalFencing
         if (withheld.retain(backends)) {
             allowGranted();
         }
+        // A server can be promoted again before the command that restarted it has returned.
+        ending.keySet().removeIf(id -> backends.contains(id) && ended.containsKey(id));
         ended.keySet().removeAll(backends);
         return lost;
     }
@@ -395,7 +400,7 @@ public final class LocalFencing
     private synchronized void compared(int backend, boolean replaced) {
         if (!withheld.compared(backend, replaced)) {
             allowGranted();
-        } else if (!ending.contains(backend)) {
+        } else if (!ending.containsKey(backend)) {
             LOG.warn(
                     "terminating backend {}, because it was replaced while it was suspended",
                     backend);
@@ -435,8 +440,10 @@ public final class LocalFencing
             core.accept(new Event.PrimaryEnded(backend, false, "this node does not fence it"));
             return;
         }
+        long attempt;
         synchronized (this) {
-            ending.add(backend);
+            attempt = ++attempts;
+            ending.put(backend, attempt);
         }
         changed.run();
         Task.run(
@@ -445,8 +452,7 @@ public final class LocalFencing
                     int timeline = timelineOf(backend);
                     Outcome outcome = now.end(backend, orderly);
                     synchronized (this) {
-                        ending.remove(backend);
-                        if (outcome.isFenced()) {
+                        if (ending.remove(backend, attempt) && outcome.isFenced()) {
                             primaries.remove(backend);
                             ended.put(backend, unpermitted.timelineOfStopped(backend, timeline));
                         }
@@ -560,7 +566,9 @@ public final class LocalFencing
         return fence == null
                 ? Optional.empty()
                 : Optional.of(
-                        primaries.contains(backend) && !ending.contains(backend) && mayAllWrite());
+                        primaries.contains(backend)
+                                && !ending.containsKey(backend)
+                                && mayAllWrite());
     }
 
     /// What fencing says about the server of this host. It is undecided unless there is exactly one.

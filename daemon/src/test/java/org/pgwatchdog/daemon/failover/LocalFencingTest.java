@@ -61,6 +61,22 @@ final class LocalFencingTest {
     }
 
     @Test
+    void aServerThatIsPromotedBeforeItsStartCommandReturnsRemainsAPrimary() throws Exception {
+        fencing.start(new Host());
+        fencing.end(0, true);
+        isListedAsFormerPrimary = true;
+        observe(Set.of());
+
+        observe(Set.of(0));
+        demotion.complete(new Outcome.RunsAsStandby());
+        Event _ = ended.get(1, TimeUnit.MINUTES);
+
+        assertThat(events.getLast())
+                .as("SAFETY")
+                .isEqualTo(new Event.DatabasesGuarded(List.of(0), List.of(ROLE), List.of()));
+    }
+
+    @Test
     void aServerThatExitsBeforeItIsMarkedIsNotHeldBack() {
         fencing.start(new Host());
         fencing.end(0, true);
