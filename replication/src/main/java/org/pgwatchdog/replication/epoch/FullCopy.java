@@ -32,7 +32,12 @@ public record FullCopy(Ballot promised, Ballot accepted, FullRecord record, bool
     }
 
     /// The copy after this request. A node of an earlier release repeats an accepted proposal without the fields of format 3.
+    ///
+    /// No ballot can undo a forced change. Lost hosts that return are a majority of their own members, and learn higher ballots from refusals.
     public FullCopy after(FullCopy request) {
+        if (!request.base().isBlank() && !request.record.members().descendsFrom(record.members())) {
+            return this;
+        }
         RecordCopy next = base().after(request.base());
         boolean keeps =
                 next.accepted().equals(accepted)

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import java.util.List;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -11,6 +12,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.pgwatchdog.replication.epoch.FullCopy;
 import org.pgwatchdog.replication.epoch.FullRecord;
+import org.pgwatchdog.replication.rules.ClusterRecord;
 import org.pgwatchdog.replication.rules.RecordCopy;
 
 class MembersTest {
@@ -90,5 +92,24 @@ class MembersTest {
         assertThat(planned.supersedes(forced) || planned.conflictsWith(forced)).isFalse();
         assertThat(forced.conflictsWith(rival)).isTrue();
         assertThat(forced.supersedes(rival) || rival.supersedes(forced)).isFalse();
+    }
+
+    @Test
+    void noBallotMakesACopyForgetAForcedChange() {
+        Members forced = THREE.forcedTo(List.of(0), "a1", 1);
+        FullCopy stored = proposal(5, THREE).after(proposal(6, forced));
+        FullCopy forcedAgain = proposal(7, forced.forcedTo(List.of(0), "c3", 2));
+
+        assertThat(stored.record().members()).isEqualTo(forced);
+        for (Members other : List.of(Members.NONE, THREE, THREE.forcedTo(List.of(1), "b2", 1))) {
+            assertThat(stored.after(proposal(7, other))).as("SAFETY").isEqualTo(stored);
+        }
+        assertThat(stored.after(forcedAgain)).isEqualTo(forcedAgain);
+    }
+
+    private static FullCopy proposal(long round, Members members) {
+        var base = new ClusterRecord(round, 0, 1, Set.of(), Set.of());
+        return FullCopy.proposal(
+                new RecordCopy.Ballot(round, 0), FullRecord.of(base).withMembers(members));
     }
 }
