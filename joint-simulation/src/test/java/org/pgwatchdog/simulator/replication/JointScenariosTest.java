@@ -278,6 +278,10 @@ final class JointScenariosTest extends ScenarioFixture {
                     world.databases.forEach(world.faults::powerOn);
                     run.passUntil(a::isPromoting);
                     a.host.killDaemon();
+                    run.pass(3000);
+                    world.cluster.detach(a.id);
+                    run.pass(1000);
+                    a.host.startDaemon();
                     run.passUntil(() -> b.streamsFrom(a.id) || c.streamsFrom(a.id));
                     run.pass(100);
                     assertThat(world.checker.lastEpoch().awaitsVerificationOf(a.id)).isTrue();
@@ -285,7 +289,6 @@ final class JointScenariosTest extends ScenarioFixture {
                             .as("SAFETY")
                             .isFalse();
                     run.pass(FAILOVER);
-                    a.host.startDaemon();
                 };
         assertThat(play(Mutant.NONE, 3, scenario)).isEmpty();
     }
