@@ -134,6 +134,7 @@ public final class Daemon {
     private final RoleWatch roles;
     private volatile WatchdogSettings settings;
     private volatile boolean stopWanted;
+    private volatile boolean startFailed;
     private volatile Runnable stopListener = () -> {};
 
     /// Creates a node that has not opened anything yet.
@@ -329,6 +330,7 @@ public final class Daemon {
         try {
             open();
         } catch (StartupFailure failure) {
+            startFailed = true;
             if (stack.loop().isAlive()) {
                 stop(NOT_STARTED);
             } else {
@@ -672,8 +674,7 @@ public final class Daemon {
         int result = 1;
         try {
             // StartupRetry logs the reason of repeated failures, so it is not logged again here.
-            LOG.atLevel(reason.equals(NOT_STARTED) ? Level.DEBUG : Level.INFO)
-                    .log("ending: {}", reason);
+            LOG.atLevel(startFailed ? Level.DEBUG : Level.INFO).log("ending: {}", reason);
             stack.loop().end();
             if (stopWanted && !restart.isSet() && !members.isRemoved()) {
                 databases.fencing().release();

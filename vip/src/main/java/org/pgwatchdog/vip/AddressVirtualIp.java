@@ -139,7 +139,7 @@ public final class AddressVirtualIp implements VirtualIp {
             boolean isNew = place(link);
             kernel.begin(lease);
             kernel.yieldToOwnAddresses();
-            String announced = announcer.announce(link);
+            String announced = announcer.announce(link).detail();
             if (isNew) {
                 local.resetToFormerHolder();
             }

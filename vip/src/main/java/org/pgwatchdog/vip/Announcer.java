@@ -17,9 +17,6 @@ import org.slf4j.LoggerFactory;
 /// Announces to the neighbours that this host has the virtual IP: immediately, and again in the background at
 /// [VipLimits#ANNOUNCE_AGAIN_AFTER], because they may ignore the first announcement. Thread-safe.
 final class Announcer {
-    /// What [#announce] returns if nothing was in the way.
-    static final String ANNOUNCED = "announced";
-
     private static final Logger LOG = LoggerFactory.getLogger(Announcer.class);
     private static final String THREAD = "pgwatchdog-vip-announcer";
 
@@ -34,21 +31,22 @@ final class Announcer {
 
     /// Announces the address on an interface that has it. A failure is only a warning, because neighbours that ask for
     /// the address get an answer anyway.
-    ///
-    /// @return what was done, for the log
-    String announce(Link link) {
+    Result announce(Link link) {
         if (!link.hasNeighbours()) {
             stop();
-            return link.name() + " needs no announcement";
+            return new Result(false, link.name() + " needs no announcement");
         }
         repeat(link);
         String obstacle = obstacle(link);
         if (obstacle.isEmpty()) {
-            return ANNOUNCED;
+            return new Result(true, "announced");
         }
         LOG.warn("the virtual IP cannot be announced: {}", obstacle);
-        return "not announced: " + obstacle;
+        return new Result(false, "not announced: " + obstacle);
     }
+
+    /// @param detail what was done, for the log
+    record Result(boolean isAnnounced, String detail) {}
 
     /// Repeats in the background what was announced just now, by this class or a command.
     void repeat(Link link) {

@@ -174,7 +174,7 @@ public final class CommandVirtualIp implements VirtualIp {
             if (!announced.succeeded()) {
                 remark +=
                         "; arping_cmd failed, so pgwatchdog tried the announcement itself: "
-                                + announce();
+                                + announce().detail();
             } else {
                 repeatAnnouncement();
             }
@@ -204,19 +204,20 @@ public final class CommandVirtualIp implements VirtualIp {
         kernel.yieldToOwnAddresses();
     }
 
-    private String announce() {
+    private Announcer.Result announce() {
         try {
             return holder().map(announcer::announce)
                     .orElse(
-                            "nothing to announce, the address is not on any interface of"
-                                    + " this host");
+                            new Announcer.Result(
+                                    false,
+                                    "nothing to announce, the address is not on any interface of this host"));
         } catch (IOException e) {
-            return String.valueOf(e.getMessage());
+            return new Announcer.Result(false, String.valueOf(e.getMessage()));
         }
     }
 
     private boolean announcesItself() {
-        return Privilege.ANNOUNCE_ADDRESSES.held() && announce().equals(Announcer.ANNOUNCED);
+        return Privilege.ANNOUNCE_ADDRESSES.held() && announce().isAnnounced();
     }
 
     /// `arping_cmd` announces while the former holder may still have the address and answer others.
