@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Function;
 import org.pgwatchdog.command.time.TimeLimit;
+import org.pgwatchdog.command.time.Waits;
 import org.pgwatchdog.replication.planned.Preparation;
 import org.pgwatchdog.replication.rules.ClusterView;
 import org.pgwatchdog.replication.rules.Report;
@@ -23,6 +24,9 @@ record Switchover(ClusterServers databases, Cluster cluster, SwitchoverProgress 
 
     /// How long a switchover lets other events go first. Each attachment takes seconds if the primary is at another site.
     private static final Duration OTHER_EVENTS = Duration.ofSeconds(10);
+
+    /// Longer than the core needs to pass the next queued event to the bridge.
+    private static final Duration BETWEEN_EVENTS = Duration.ofMillis(100);
 
     /// How the part of this node has ended.
     sealed interface Outcome {
@@ -90,8 +94,7 @@ record Switchover(ClusterServers databases, Cluster cluster, SwitchoverProgress 
     }
 
     private Outcome execute(Order request, int old, int successor) throws StepFailure {
-        // Clients are held while the request waits in the leader's queue.
-        boolean _ = Polling.until(OTHER_EVENTS, () -> !cluster.isChangingBackends());
+        awaitOtherEvents();
         progress.reset();
         Optional<String> refusal = cluster.switchOver(successor);
         if (refusal.isPresent() && !succeedsLater(old, successor)) {
@@ -102,6 +105,15 @@ record Switchover(ClusterServers databases, Cluster cluster, SwitchoverProgress 
                     "backend " + successor + " has not become the primary; see pgwatchdog events");
         }
         return new Outcome.Ended(done(old, successor, request.kind() != Order.Kind.LEAVE));
+    }
+
+    /// Clients would be held while the request waits in the leader's queue.
+    private void awaitOtherEvents() {
+        var time = new TimeLimit(OTHER_EVENTS);
+        boolean isBusy = cluster.isChangingBackends();
+        while (isBusy && Polling.until(time.remaining(), () -> !cluster.isChangingBackends())) {
+            isBusy = Waits.sleep(BETWEEN_EVENTS) && !time.spent() && cluster.isChangingBackends();
+        }
     }
 
     /// The bridge answers every caller within a fixed time, but continues the switchover.
