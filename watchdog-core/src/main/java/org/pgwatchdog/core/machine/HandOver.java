@@ -212,9 +212,11 @@ final class HandOver {
 
     /// Whether both nodes may have the VIP for a moment. All active nodes must support that: another one would treat
     /// the successor as a rival of this node. This node's own predecessor must have dropped the VIP, so that there
-    /// are never three.
+    /// are never three. A successor without a vote has later members, and this node does not know who is active among them.
     private boolean mayOverlap() {
-        return cluster.escalation().hasAddress()
+        return successor != null
+                && cluster.electorate().votes(successor)
+                && cluster.escalation().hasAddress()
                 && !cluster.voter().isAwaitedSuccessor()
                 && cluster.lease().permits()
                 && !cluster.pause().paused()

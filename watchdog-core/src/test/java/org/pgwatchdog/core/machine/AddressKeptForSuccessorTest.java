@@ -101,6 +101,24 @@ final class AddressKeptForSuccessorTest {
         assertThat(has(ready(node, 2, true), Effect.Deescalate.class)).isTrue();
     }
 
+    /// The successor has learned of its vote before the leader has.
+    @Test
+    void theAddressGoesFirstIfTheSuccessorIsNoVoterYet() {
+        SoloNode node = leader();
+        long term = Event.MembersChanged.TERMS + 1;
+        List<NodeId> voters = List.of(NodeId.of(0), NodeId.of(1));
+        node.happen(new Event.MembersChanged(1, Configs.addresses(3), voters, voters));
+        node.pass(Duration.ofMillis(100));
+        LeaseTest.hearAsked(node, follower(0, term, 0, true));
+        node.happen(new Event.SwitchoverRequested(1, Optional.of(NodeId.of(2))));
+        LeaseTest.hearAsked(node, follower(0, term, 0, true));
+
+        List<Effect> effects = LeaseTest.hearAsked(node, follower(2, term, term, false));
+
+        assertThat(has(effects, Effect.YieldVip.class)).as("SAFETY").isFalse();
+        assertThat(has(effects, Effect.Deescalate.class)).isTrue();
+    }
+
     @Test
     void aVoterSupportsTheSuccessorAtOnceAndNotesThatItsDeathFreesNobody() {
         SoloNode node = VoterTest.follower();
@@ -184,7 +202,11 @@ final class AddressKeptForSuccessorTest {
     }
 
     private static NodeInfo follower(int id, long readyFor, boolean overlaps) {
-        LeaseStanding promised = Configs.promised(1, 1);
+        return follower(id, 1, readyFor, overlaps);
+    }
+
+    private static NodeInfo follower(int id, long term, long readyFor, boolean overlaps) {
+        LeaseStanding promised = Configs.promised(term, 1);
         return Configs.leasedInfo(
                 id,
                 WatchdogState.STANDBY,
