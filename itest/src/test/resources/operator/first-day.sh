@@ -86,7 +86,10 @@ pool() {
 }
 
 watchdog() {
-    DEBIAN_FRONTEND=noninteractive apt-get install -q -y "$(ls -t /checkout/itest/target/packages/pgwatchdog_*.deb | head -n 1)"
+    packages=/checkout/itest/target/packages
+    # An older dpkg cannot read the lightly compressed package.
+    dpkg --compare-versions "$(dpkg-query -W -f '${Version}' dpkg)" ge 1.21.18 || packages=$packages-xz
+    DEBIAN_FRONTEND=noninteractive apt-get install -q -y "$(ls -t "$packages"/pgwatchdog_*.deb | head -n 1)"
     pgwatchdog setup --edit-pgpool
     systemctl enable pgwatchdog
     systemctl restart pgpool2 pgwatchdog

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.time.Duration;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.pgwatchdog.itest.cluster.BuiltPackages;
 import org.pgwatchdog.itest.systemd.DebianRelease;
 import org.pgwatchdog.itest.systemd.OperatorHosts;
 import org.pgwatchdog.itest.systemd.SystemdHost;
@@ -30,6 +31,7 @@ class DebianReleasesIT {
 
     @Test
     void theOldestRelease() throws Exception {
+        var _ = BuiltPackages.addXzPackage();
         installAndSurviveTheDatabases(DebianRelease.BULLSEYE);
     }
 

@@ -24,9 +24,7 @@ class LintianIT {
                         List.of(
                                 "lintian",
                                 "--fail-on=error",
-                                // Only the packages for tests are not compressed.
-                                "--suppress-tags=uses-no-compression-for-control-tarball,uses-no-compression-for-data-tarball",
-                                BuiltPackages.file(".deb").toString()));
+                                BuiltPackages.addXzPackage().toString()));
         assertThat(lintian.exit()).as(lintian.output()).isZero();
     }
 }

@@ -20,6 +20,7 @@ public final class BuiltPackages {
 
     private static final Path CHECKOUT = DaemonLauncher.CHECKOUT;
     private static final Path PACKAGES = CHECKOUT.resolve("itest/target/packages");
+    private static final Path XZ_PACKAGES = CHECKOUT.resolve("itest/target/packages-xz");
     private static final Path PROGRAM = Path.of("itest/target/packaged");
     private static final Path LAUNCHER = PROGRAM.resolve("bin/pgwatchdog");
     private static final Duration BUILD = Duration.ofMinutes(15);
@@ -29,7 +30,11 @@ public final class BuiltPackages {
     private static final String COMPILE_LESS =
             "s/-XX:TieredStopAtLevel=1/& -XX:CompileThresholdScaling=5/";
 
+    /// Additional packages are built one at a time, because the builds share their working directory.
+    private static final Object ADDITIONS = new Object();
+
     private static boolean built = Boolean.getBoolean("itest.packaged");
+    private static boolean hasXzPackage;
 
     private BuiltPackages() {}
 
@@ -40,7 +45,7 @@ public final class BuiltPackages {
         }
         String program = CHECKOUT.resolve(PROGRAM).toString();
         Command.mustRun("rm", "-rf", PACKAGES.toString(), program);
-        run("deb", "rpm");
+        run(PACKAGES, List.of("--fast", "deb", "rpm"));
         Command.mustRun(
                 "cp", "-a", CHECKOUT.resolve("packaging/target/pgwatchdog").toString(), program);
         Command.mustRun("sed", "-i", COMPILE_LESS, CHECKOUT.resolve(LAUNCHER).toString());
@@ -49,14 +54,37 @@ public final class BuiltPackages {
 
     /// Adds the archive and the container image. Only one test needs them, so the others do not wait for this.
     public static void addArchiveAndImage() {
+        add(PACKAGES, "tar", "image");
+    }
+
+    /// Adds a Debian package that is compressed like a released one, unless this run has done so, and returns it. Debian 11 and Lintian
+    /// reject the compression of the other one.
+    public static Path addXzPackage() {
+        synchronized (ADDITIONS) {
+            if (!hasXzPackage) {
+                Command.mustRun("rm", "-rf", XZ_PACKAGES.toString());
+                add(XZ_PACKAGES, "deb");
+                hasXzPackage = true;
+            }
+        }
+        return file(XZ_PACKAGES, ".deb");
+    }
+
+    private static void add(Path output, String... formats) {
         build();
-        run("--keep-program", "tar", "image");
+        synchronized (ADDITIONS) {
+            run(output, Command.joined(List.of("--keep-program"), List.of(formats)));
+        }
     }
 
     /// The package whose name ends like this, on this machine.
     public static Path file(String ending) {
         build();
-        try (Stream<Path> files = Files.list(PACKAGES)) {
+        return file(PACKAGES, ending);
+    }
+
+    private static Path file(Path directory, String ending) {
+        try (Stream<Path> files = Files.list(directory)) {
             return files.filter(file -> file.toString().endsWith(ending)).findFirst().orElseThrow();
         } catch (IOException e) {
             throw new UncheckedIOException(e);
@@ -69,9 +97,9 @@ public final class BuiltPackages {
         return checkout.resolve(LAUNCHER);
     }
 
-    private static void run(String... arguments) {
+    private static void run(Path output, List<String> arguments) {
         String script = CHECKOUT.resolve("packaging/build").toString();
-        List<String> build = List.of(script, "--fast", "--output", PACKAGES.toString());
-        Command.run(BUILD, Command.joined(build, List.of(arguments))).orThrow();
+        List<String> build = List.of(script, "--output", output.toString());
+        Command.run(BUILD, Command.joined(build, arguments)).orThrow();
     }
 }
