@@ -105,6 +105,9 @@ class InterruptedSwitchoverIT {
     }
 
     private void play(Moment moment) {
+        if (moment.phase() == Phase.PARTIAL_SEGMENT) {
+            forbidCommitsWithoutStandby();
+        }
         log(
                 moment,
                 "primary, successor and standby are %s; the virtual IP is on %s"
@@ -123,6 +126,19 @@ class InterruptedSwitchoverIT {
         log(moment, "the command has printed: " + (result.output() + result.errors()).strip());
         assertThat(result.exit()).as("the command ends by itself").isNotNegative();
         assertThat(cluster.primaries()).as("the switchover is not repeated").isEqualTo(primary);
+    }
+
+    /// The last round keeps the only running standby from confirming WAL. On a busy machine, the successor could begin to commit alone
+    /// before its power failure, and the others would have to wait for it.
+    private void forbidCommitsWithoutStandby() {
+        cluster.sh(
+                Hosts.ALL,
+                """
+                sed -i "s/^replication_synchronous *=.*/replication_synchronous = 'strict'/" /etc/pgwatchdog/pgwatchdog.conf
+                grep -q "^replication_synchronous = 'strict'" /etc/pgwatchdog/pgwatchdog.conf
+                systemctl restart pgwatchdog
+                """);
+        cluster.awaitRedundancy();
     }
 
     /// Returns the time of the power failure.
