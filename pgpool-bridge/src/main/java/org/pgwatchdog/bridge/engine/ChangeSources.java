@@ -6,6 +6,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.pgwatchdog.core.effect.NoticeLevel;
 import org.pgwatchdog.core.message.FailoverKind;
 import org.pgwatchdog.core.message.FailoverRequest;
@@ -35,6 +36,9 @@ final class ChangeSources {
     private MonotonicTime primarySilentAt = MonotonicTime.NEVER;
 
     private final Map<Integer, Failure> failing = new TreeMap<>();
+
+    /// The backends that are attached and not quarantined, and since when.
+    private final Map<Integer, MonotonicTime> usedSince = new TreeMap<>();
 
     /// The last failed round of the health check.
     private record Failure(String reason, MonotonicTime at) {}
@@ -244,6 +248,10 @@ final class ChangeSources {
     void refresh() {
         failing.keySet().removeIf(state.backends()::isDown);
         deferredVotes.removeIf(id -> !state.backends().isQuarantined(id));
+        usedSince.keySet().removeIf(id -> !state.backends().wantsAttached(id));
+        state.backends().up().stream()
+                .filter(state.backends()::wantsAttached)
+                .forEach(id -> usedSince.putIfAbsent(id, state.now()));
         forgetSilentPrimary();
         failing.forEach((backend, failure) -> {
             boolean quiet = desiredChanges.find(DesiredChange.Aim.DETACH, backend).isEmpty();
@@ -255,16 +263,20 @@ final class ChangeSources {
                         request,
                         "the health check failed: " + failure.reason(),
                         DesiredChange.Origin.HEALTH,
-                        beganAt(failure));
+                        beganAt(backend, failure));
             }
         });
         blackout.tick().forEach(this::voteAgain);
     }
 
-    /// A round that has just ended may have begun while this node was cut off.
-    private MonotonicTime beganAt(Failure failure) {
-        MonotonicTime sure = state.inTouchSince().plus(EngineLimits.EVIDENCE_MAX);
-        return failure.at().isBefore(sure) ? MonotonicTime.ZERO : failure.at();
+    /// A round that has just ended may have begun while this node was cut off, or before the backend returned and another probe
+    /// reached it.
+    private MonotonicTime beganAt(int backend, Failure failure) {
+        boolean mayBeOutdated =
+                Stream.of(state.inTouchSince(), usedSince.getOrDefault(backend, state.now()))
+                        .anyMatch(since ->
+                                failure.at().isBefore(since.plus(EngineLimits.EVIDENCE_MAX)));
+        return mayBeOutdated ? MonotonicTime.ZERO : failure.at();
     }
 
     /// The health check succeeds again: withdraws the detachment that it asked for, and ends the quarantine.

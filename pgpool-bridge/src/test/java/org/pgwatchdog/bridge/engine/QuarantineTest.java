@@ -5,9 +5,11 @@ import static org.pgwatchdog.bridge.engine.EngineRun.attach;
 import static org.pgwatchdog.bridge.engine.EngineRun.detach;
 
 import java.time.Duration;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.pgwatchdog.core.message.FailoverRequest;
 import org.pgwatchdog.core.message.FailoverResult;
 import org.pgwatchdog.core.model.PoolRole;
@@ -32,9 +34,37 @@ final class QuarantineTest {
         run.answer(result);
 
         assertThat(run.last(BridgeAction.Report.class))
-                .isEqualTo(new BridgeAction.Report(Backends.book("uuu", 0), java.util.List.of(1)));
+                .isEqualTo(new BridgeAction.Report(Backends.book("uuu", 0), List.of(1)));
         assertThat(run.changes()).containsExactly(new PoolChange.Detach(1));
         assertThat(run.told()).anyMatch(text -> text.contains("backend 1 is quarantined"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aHealthCheckThatFailsJustAfterTheQuarantineCountsOnlyIfItIsConfirmed(boolean alive) {
+        quarantineOne();
+        run.pass(EngineLimits.EVIDENCE_MAX.multipliedBy(2));
+        run.probedLast(true);
+        assertThat(run.quarantined()).isEmpty();
+        run.forget();
+
+        run.answersAgain(alive);
+        run.send(new BridgeEvent.BackendFailed(1, "connect timed out"));
+
+        assertThat(run.wanted()).isEqualTo(alive ? List.of() : List.of(detach(1, 0)));
+    }
+
+    @Test
+    void aHealthCheckThatFailsJustAfterAnAttachmentIsRepeated() {
+        run.follows("udu", 0);
+        run.seen("ada", 0);
+        run.pass(EngineLimits.EVIDENCE_MAX.multipliedBy(2));
+        run.bookHeard("uuu", 0);
+
+        run.answersAgain(true);
+        run.send(new BridgeEvent.BackendFailed(1, "connect timed out"));
+
+        assertThat(run.wanted()).isEmpty();
     }
 
     @Test
