@@ -375,7 +375,11 @@ final class ManagedServer implements AutoCloseable {
                         + " cannot be stopped or started: no pgwatchdog on its host manages it");
     }
 
+    /// Restarts the server as a standby. The caller's report can be seconds old, so an operator may have stopped the server since.
     void demote() throws StepFailure, IOException {
+        if (server().data().role() == DataDirectory.Role.STOPPED) {
+            return;
+        }
         server().stop();
         if (!isLeaving()) {
             server().start(false);

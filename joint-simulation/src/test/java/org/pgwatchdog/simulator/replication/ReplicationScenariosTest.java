@@ -7,6 +7,7 @@ import java.util.Optional;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.pgwatchdog.replication.Order;
 import org.pgwatchdog.replication.rules.Report;
 import org.pgwatchdog.replication.rules.SynchronousMode;
 import org.pgwatchdog.replication.rules.Trouble;
@@ -27,6 +28,23 @@ final class ReplicationScenariosTest extends ScenarioFixture {
                     leaveBehind(b);
                     loseForAWhile(a);
                 });
+    }
+
+    @Test
+    void aLateOrderToDemoteDoesNotStartAServerThatTheOperatorHasStopped() {
+        Runnable scenario =
+                () -> {
+                    a.stop();
+                    world.checker.stoppedByOperator(a.id);
+                    SimDaemon daemon = a.host.daemon.orElseThrow();
+                    var order = Order.of(Order.Kind.DEMOTE, a.id);
+                    daemon.process.start(
+                            "leader", () -> daemon.log(daemon.replication.carryOut(order).text()));
+                    run.pass(FAILOVER);
+                    assertThat(a.runs()).isFalse();
+                };
+        assertThat(playWithoutRecord(Mutant.NONE, planWithoutRecord(3, 1, false), scenario))
+                .isEmpty();
     }
 
     @Test
