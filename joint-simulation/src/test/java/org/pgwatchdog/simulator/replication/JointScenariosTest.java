@@ -10,6 +10,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.pgwatchdog.core.model.NodeId;
+import org.pgwatchdog.replication.Order;
 import org.pgwatchdog.replication.epoch.FullCopy;
 import org.pgwatchdog.replication.rules.SynchronousMode;
 import org.pgwatchdog.replication.rules.Trouble;
@@ -32,6 +33,42 @@ final class JointScenariosTest extends ScenarioFixture {
                     world.faults.powerOn(a);
                     waitsFor(b);
                 });
+    }
+
+    /// The restored server has all WAL that the bound covers, so only the epoch shows that it has had another timeline.
+    @Test
+    void aPrimaryThatWasSetBackBeforeItsPromotionNeedsAnOperatorAndANewTimeline() {
+        Runnable scenario =
+                () -> {
+                    world.faults.powerOff(b);
+                    await(() -> record().standbys().isEmpty());
+                    a.crash();
+                    run.passUntil(() -> a.standby && a.answers());
+                    Backup backup = a.backUp();
+                    run.passUntil(() -> world.checker.lastEpoch().start().timeline() == 2);
+                    world.faults.powerOff(a);
+                    a.restore(backup);
+                    a.holdBack();
+                    world.checker.waiveCommitsBeyondTheBound();
+                    world.faults.powerOn(a);
+                    run.pass(FAILOVER);
+                    assertThat(record().bound().isReachedBy(a.answer())).isTrue();
+                    assertThat(a.isPrimary()).as("SAFETY").isFalse();
+
+                    SimDaemon leader = world.cluster.leader().orElseThrow();
+                    assertThat(leader.vacancy()).contains("was set back", "promote --force");
+                    var command = new Order(Order.Kind.REPLACE_PRIMARY, -1, a.id, "", true);
+                    leader.process.start(
+                            "operator",
+                            () -> leader.log(leader.replication.carryOut(command).text()));
+                    run.passUntil(a::isPrimary);
+                    assertThat(a.branch.number).as("SAFETY").isEqualTo(3);
+                    world.faults.powerOn(b);
+                };
+        var plan =
+                new Plan(
+                        2, 1, true, List.of(0, 1), true, true, false, -1, SynchronousMode.ON, true);
+        assertThat(play(Mutant.NONE, plan, scenario)).isEmpty();
     }
 
     @Test

@@ -64,6 +64,12 @@ public record Epoch(
                 && start.equals(new WalPosition(server.timeline(), history.getLast().offset()));
     }
 
+    /// Whether the chosen server was set back to a state before its verified timeline. The WAL bound reaches that timeline only some
+    /// seconds after the promotion, and a second promotion would use the same timeline ID for other WAL.
+    public boolean isUndoneOn(Report server) {
+        return server.backend() == primary && server.timeline() < start.timeline();
+    }
+
     /// This epoch for a promotion that goes ahead although the record could not be written.
     public Epoch unstored() {
         return new Epoch(0, primary, required, synchronous, exclusive, demoted, start);

@@ -136,12 +136,13 @@ public record FullRecord(
 
     /// The highest timeline that a server other than this one may have used. The recorded primary may have begun one more if it was
     /// promoted again, as after a power failure. Without epochs, only the bound rules that out, because a promotion resets its common LSN.
+    /// The verified timeline counts for its own primary too, which may have been set back since.
     public long highestTimelineBesides(int backend) {
         boolean unverified =
                 epoch().isStored()
                         ? epoch().awaitsVerificationOf(base.primary())
                         : base.isInUse() && base.bound().common() == 0;
-        long highest = base.highestTimelineBesides(backend);
+        long highest = Math.max(base.highestTimelineBesides(backend), epoch().start().timeline());
         return unverified && backend != base.primary()
                 ? Math.max(highest, base.timeline() + 1)
                 : highest;

@@ -8,6 +8,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.pgwatchdog.database.WalPosition;
+import org.pgwatchdog.replication.epoch.Epoch;
 import org.pgwatchdog.replication.report.WalEnd;
 import org.pgwatchdog.replication.rules.Details.Flag;
 import org.pgwatchdog.replication.rules.Lineage.Relation;
@@ -24,6 +25,7 @@ import org.pgwatchdog.replication.rules.Report.State;
 /// @param unknown the other servers that may have WAL which the standbys lack
 /// @param furthest the most advanced of the standbys
 /// @param record the cluster record, which may not be in use
+/// @param epoch the epoch of that record
 /// @param compared the backends that are known to have no commit that `furthest` lacks
 record DataLoss(
         Map<Integer, String> names,
@@ -32,6 +34,7 @@ record DataLoss(
         List<Report> unknown,
         Report furthest,
         ClusterRecord record,
+        Epoch epoch,
         Set<Integer> compared) {
     /// The largest amount of WAL, in bytes, by which any server is known to have been ahead of the standbys.
     long bytes() {
@@ -123,7 +126,7 @@ record DataLoss(
         Optional<Report> primary =
                 standbys.stream().filter(one -> one.backend() == record.primary()).findFirst();
         if (!record.isInUse()
-                || primary.filter(this::isComplete).filter(this::hasReachedBound).isPresent()) {
+                || primary.filter(this::isComplete).filter(this::hasKeptItsWal).isPresent()) {
             return Optional.empty();
         }
         if (record.standbys().isEmpty() && primary.filter(WalEnd::isDamaged).isPresent()) {
@@ -152,9 +155,9 @@ record DataLoss(
 
     /// A damaged record does not show that the server was set back, so the WAL after it counts. Its report ends at the damage, possibly
     /// on an earlier timeline, so the timelines are taken from the most advanced standby, which has the same WAL.
-    private boolean hasReachedBound(Report complete) {
+    private boolean hasKeptItsWal(Report complete) {
         if (!WalEnd.isDamaged(complete)) {
-            return record.bound().isReachedBy(complete);
+            return record.bound().isReachedBy(complete) && !epoch.isUndoneOn(complete);
         }
         WalPosition end = WalEnd.positionAt(furthest, WalEnd.of(complete).offset());
         return record.bound().isReachedBy(WalEnd.truncated(furthest, end));

@@ -703,6 +703,7 @@ public final class Succession {
                         unknown,
                         furthest,
                         record,
+                        promotions.epoch(),
                         replacement.needsOnlyRequiredWal() ? record.standbys() : compared);
         lossBytes = loss.bytes();
         keepsAllCommits = !wish.forced() && loss.isSynchronous();
