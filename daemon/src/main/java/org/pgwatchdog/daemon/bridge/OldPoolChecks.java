@@ -19,7 +19,8 @@ final class OldPoolChecks implements HealthListener, AutoCloseable {
     private final Consumer<BridgeEvent> bridge;
     private final HealthCheck check;
 
-    /// The backends that have answered. A login that never works here may work for pgpool.
+    /// The backends that have answered. A login that is always rejected here may work for pgpool, but a server that does not answer at
+    /// all fails its check too.
     private final Set<Integer> known = ConcurrentHashMap.newKeySet();
 
     /// @param wanted called before each check with the backend's number
@@ -59,16 +60,13 @@ final class OldPoolChecks implements HealthListener, AutoCloseable {
     public void checked(BackendHealth health) {
         switch (health) {
             case BackendHealth.Healthy(int id, _) -> known.add(id);
-            case BackendHealth.Failing(int id, _, _) -> failed(id);
+            case BackendHealth.Failing(int id, _, _) ->
+                    bridge.accept(new BridgeEvent.PoolMayGiveUp(id));
         }
     }
 
     @Override
     public void undecided(int id, ProbeOutcome.Failed failure) {
-        failed(id);
-    }
-
-    private void failed(int id) {
         if (known.contains(id)) {
             bridge.accept(new BridgeEvent.PoolMayGiveUp(id));
         }
