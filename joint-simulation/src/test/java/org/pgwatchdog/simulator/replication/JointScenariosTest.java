@@ -10,7 +10,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.pgwatchdog.core.model.NodeId;
-import org.pgwatchdog.replication.Order;
 import org.pgwatchdog.replication.epoch.FullCopy;
 import org.pgwatchdog.replication.rules.SynchronousMode;
 import org.pgwatchdog.replication.rules.Trouble;
@@ -57,11 +56,7 @@ final class JointScenariosTest extends ScenarioFixture {
 
                     SimDaemon leader = world.cluster.leader().orElseThrow();
                     assertThat(leader.vacancy()).contains("was set back", "promote --force");
-                    var command = new Order(Order.Kind.REPLACE_PRIMARY, -1, a.id, "", true);
-                    leader.process.start(
-                            "operator",
-                            () -> leader.log(leader.replication.carryOut(command).text()));
-                    run.passUntil(a::isPrimary);
+                    forcePromotion(leader, a);
                     assertThat(a.branch.number).as("SAFETY").isEqualTo(3);
                     world.faults.powerOn(b);
                 };

@@ -195,11 +195,7 @@ final class RecoveryScenariosTest extends ScenarioFixture {
                     assertThat(a.branch.number).isEqualTo(b.branch.number);
                     SimDaemon leader = world.cluster.leader().orElseThrow();
                     assertThat(leader.vacancy()).contains("abandoned", "promote --force --to");
-                    var command = new Order(Order.Kind.REPLACE_PRIMARY, -1, a.id, "", true);
-                    leader.process.start(
-                            "operator",
-                            () -> leader.log(leader.replication.carryOut(command).text()));
-                    run.passUntil(a::isPrimary);
+                    forcePromotion(leader, a);
                     world.faults.powerOn(b);
                     run.pass(FAILOVER);
                     assertThat(b.host.daemon.orElseThrow().trouble.code())

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
+import org.pgwatchdog.replication.Order;
 import org.pgwatchdog.replication.rules.ClusterRecord;
 
 /// The cluster of a fixed sequence of faults. A is the first primary, and B and C are its standbys. Times are milliseconds.
@@ -59,6 +60,14 @@ abstract class ScenarioFixture {
         run.pass(FAILOVER);
         assertThat(world.databases).noneMatch(SimPostgres::isPrimary);
         world.faults.powerOn(server);
+    }
+
+    /// Does what `database promote --force --to` does, and waits until that server is the primary.
+    void forcePromotion(SimDaemon leader, SimPostgres server) {
+        var command = new Order(Order.Kind.REPLACE_PRIMARY, -1, server.id, "", true);
+        leader.process.start(
+                "operator", () -> leader.log(leader.replication.carryOut(command).text()));
+        run.passUntil(server::isPrimary);
     }
 
     void stall(long millis, SimPostgres... standbys) {
