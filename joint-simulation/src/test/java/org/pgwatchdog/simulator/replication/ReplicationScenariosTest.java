@@ -73,6 +73,42 @@ final class ReplicationScenariosTest extends ScenarioFixture {
     }
 
     @Test
+    void aMistakenPromotionIsRevealedByAStandbyThatNamesNoUpstream() {
+        Runnable scenario =
+                () -> {
+                    c.strayOff();
+                    run.pass(1000);
+                    b.configureSource(Report.Receiver.NOBODY, false);
+                    world.faults.powerOff(a);
+                    run.pass(FAILOVER);
+                    assertThat(b.isPrimary()).isTrue();
+                };
+        assertThat(playWithoutRecord(Mutant.NONE, planWithoutRecord(3, 1, false), scenario))
+                .isEmpty();
+    }
+
+    /// C names no upstream, as after an earlier attempt to fail over, so it looks like a successor.
+    @Test
+    void aMistakenPromotionDoesNotReplaceTheCommitsThatAnotherStandbyHasConfirmed() {
+        Runnable scenario =
+                () -> {
+                    c.strayOff();
+                    run.pass(300);
+                    c.configureSource(Report.Receiver.NOBODY, false);
+                    world.faults.powerOff(a);
+                    run.pass(FAILOVER);
+                    assertThat(c.isPrimary()).as("SAFETY").isFalse();
+                    assertThat(world.story)
+                            .anyMatch(line ->
+                                    line.contains(
+                                            "may lack committed transactions that backend 1"));
+                    forcePromotion(leader().daemon.orElseThrow(), b);
+                };
+        assertThat(playWithoutRecord(Mutant.NONE, planWithoutRecord(3, 1, false), scenario))
+                .isEmpty();
+    }
+
+    @Test
     void aStandbyThatWasFoundAheadOfThePrimaryIsNotPromoted() {
         revealsWithoutRecord(
                 Mutant.PROMOTES_DESPITE_A_KNOWN_PROBLEM,

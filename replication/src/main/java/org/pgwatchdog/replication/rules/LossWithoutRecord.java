@@ -87,6 +87,38 @@ record LossWithoutRecord(DataLoss loss) {
                                         : loss.describe(missing.getFirst())));
     }
 
+    /// Returns the reason why the most advanced standby may lack a commit, although its timeline is later than that of the lost primary;
+    /// empty if there is none. Without a record, nothing proves that a failover has started the later timeline.
+    ///
+    /// For example, C was promoted by hand at LSN 100, and B alone confirmed the commits of A up to LSN 120. After the WAL receiver of C
+    /// has been stopped, C looks like the successor in an earlier failover. That failover would have waited for B, and so does this one.
+    ///
+    /// @param servers all servers that take part in the failover
+    Optional<String> missingAfterSwitchPoint(List<Report> servers) {
+        Report last = loss.wish().lastPrimary();
+        Report furthest = loss.furthest();
+        List<Report> ahead =
+                servers.stream()
+                        .filter(one ->
+                                !loss.record().isInUse()
+                                        && Timelines.hasLeftBehind(furthest, one, loss.wish()))
+                        .toList();
+        List<Integer> confirmers =
+                Stream.concat(ahead.stream(), loss.unknown().stream())
+                        .map(Report::backend)
+                        .toList();
+        return ahead.stream()
+                .findFirst()
+                .filter(_ ->
+                        mayBeLost(last.server().synchronousNames(), last.backend(), confirmers))
+                .map(one ->
+                        "backend "
+                                + furthest.backend()
+                                + " has left the timeline of the last primary, and may lack committed transactions that backend "
+                                + one.backend()
+                                + " has");
+    }
+
     private boolean hasReachedLostPrimary() {
         List<Relation> relations =
                 Stream.concat(Stream.of(loss.wish().lastPrimary()), loss.unknown().stream())

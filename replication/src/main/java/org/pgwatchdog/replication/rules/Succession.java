@@ -881,9 +881,11 @@ public final class Succession {
                                         + " has more WAL than the standbys, and may start again"));
             }
         }
-        return loss.missingCommit()
-                .or(() -> excessiveLoss(loss))
-                .map(Obstacle::possibleLoss)
+        return new LossWithoutRecord(loss)
+                .missingAfterSwitchPoint(all)
+                .map(Obstacle::divergedHistories)
+                .or(() -> loss.missingCommit().map(Obstacle::possibleLoss))
+                .or(() -> excessiveLoss(loss).map(Obstacle::possibleLoss))
                 .or(() -> silentSuccessor(view, all));
     }
 

@@ -64,7 +64,27 @@ final class Timelines {
                 return true;
             }
         }
-        return wasPromotedBesideItsPrimary(one, all, view, last, epoch);
+        return isOverruled(one, all, wish)
+                || wasPromotedBesideItsPrimary(one, all, view, last, epoch);
+    }
+
+    /// Whether the operator has chosen a server on the lost primary's timeline, and this server has branched off before the end of its WAL.
+    private static boolean isOverruled(Report one, Collection<Report> all, Succession.Wish wish) {
+        return wish.forced()
+                && all.stream()
+                        .filter(chosen -> chosen.backend() == wish.preferred())
+                        .anyMatch(chosen -> hasLeftBehind(one, chosen, wish));
+    }
+
+    /// Whether the second server is on the lost primary's timeline, and has WAL beyond the point at which the first one has left it.
+    static boolean hasLeftBehind(Report one, Report other, Succession.Wish wish) {
+        Report last = wish.lastPrimary();
+        return last.backend() == wish.lost()
+                && last.timeline() > 0
+                && other.timeline() > 0
+                && relation(other, last) == Relation.SAME_TIMELINE
+                && relation(one, other) == Relation.DESCENDANT
+                && !Lineage.of(one).contains(Lineage.of(other));
     }
 
     /// Whether this server was promoted outside a failover while its primary continued to write.
@@ -92,13 +112,21 @@ final class Timelines {
                         .filter(other -> other.answers() && upstreamOf(other) != upstream)
                         .map(other -> relation(other, one))
                         .anyMatch(it -> it == Relation.SAME_TIMELINE || it == Relation.DESCENDANT);
+        // A standby names no upstream after it has crashed, or after an earlier failover has cut it
+        // off.
+        Predicate<Report> hasFollowed =
+                other ->
+                        upstreamOf(other) == upstream
+                                || (last.backend() == upstream
+                                        && last.timeline() > 0
+                                        && relation(other, last) == Relation.SAME_TIMELINE);
         long verified = epoch.primary() == upstream ? epoch.start().timeline() : 0;
         return !vouchedFor
                 && known.stream()
                         .filter(other ->
                                 other.backend() == upstream
                                         || other.timeline() == verified
-                                        || (upstreamOf(other) == upstream
+                                        || (hasFollowed.test(other)
                                                 && view.isAttached(other.backend())))
                         .anyMatch(other ->
                                 relation(one, other) == Relation.DESCENDANT
