@@ -5,7 +5,7 @@
   <parent>
     <groupId>org.pgwatchdog</groupId>
     <artifactId>pgwatchdog</artifactId>
-    <version>0.2.1-SNAPSHOT</version>
+    <version>0.3.0</version>
   </parent>
   <artifactId>vip</artifactId>
   <name>pgwatchdog: vip</name>
