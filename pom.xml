@@ -5,7 +5,7 @@
 
   <groupId>org.pgwatchdog</groupId>
   <artifactId>pgwatchdog</artifactId>
-  <version>0.3.0</version>
+  <version>0.3.1-SNAPSHOT</version>
   <packaging>pom</packaging>
   <name>pgwatchdog</name>
   <description>A Pgpool-II watchdog in Java that native Pgpool-II nodes accept as one of their own.</description>

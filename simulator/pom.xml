@@ -5,7 +5,7 @@
   <parent>
     <groupId>org.pgwatchdog</groupId>
     <artifactId>pgwatchdog</artifactId>
-    <version>0.3.0</version>
+    <version>0.3.1-SNAPSHOT</version>
   </parent>
   <artifactId>simulator</artifactId>
   <name>pgwatchdog: simulator</name>

@@ -21,7 +21,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("slow") // The quick build puts its classes elsewhere.
 final class ReleasedApiTest {
     @ParameterizedTest
-    @ValueSource(strings = "0.2.0")
+    @ValueSource(strings = {"0.2.0", "0.3.0"})
     void nothingThatWasReleasedHasChanged(String release) throws IOException {
         Map<String, SortedSet<String>> current = ExportedApi.of(Path.of(".."));
         List<String> lines =
