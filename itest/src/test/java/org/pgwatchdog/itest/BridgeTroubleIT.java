@@ -55,10 +55,11 @@ class BridgeTroubleIT extends DatabaseScenario {
     void aPoolWhosePcpComesAndGoesMissesNothing() {
         for (int round = 0; round < 2; round++) {
             node.refusePcp();
-            awaitSilentPcp();
             ClusterNode other = another();
             order(other, "pcp_detach_node", "-n" + standby);
             awaitPools(List.of(other), primary, allBut(standby), ORDER);
+            // An idle pool is not queried, so the node may notice the trouble only now.
+            awaitSilentPcp();
             node.admitPcp();
             awaitPools(cluster.nodes(), primary, allBut(standby), ORDER);
             order(other, "pcp_attach_node", "-n" + standby);
