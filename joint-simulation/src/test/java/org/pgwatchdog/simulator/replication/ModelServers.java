@@ -38,6 +38,8 @@ final class ModelServers implements ComparedServers {
                                         -1,
                                         SynchronousMode.OFF,
                                         false));
+        // The real servers run too briefly for a restartpoint.
+        world.recoversSlowlyUntil = Long.MAX_VALUE;
         server(1).standby = true;
         server(2).standby = true;
         Operation.parse("FOLLOW 1, FOLLOW 2, SWITCH_WAL 0, COMMIT 0").forEach(this::apply);

@@ -85,6 +85,12 @@ final class PostgresModelTest {
                 "PAUSE 1, COMMIT 0, COMMIT 0, DAMAGE 1, BREAK_ARCHIVE 0, CRASH 0, RESUME 1, PROMOTE 1, CRASH 1, PROMOTE 2");
     }
 
+    @Test
+    void aStandbyThatHasWrittenNoPagesStartsBeyondTheSwitchPointOfAnArchivedTimeline()
+            throws Exception {
+        compare("CUT_OFF 2, COMMIT 0, CRASH 0, PROMOTE 2, RESTART 1");
+    }
+
     static LongStream seeds() {
         return Seeds.of("conformance", 1);
     }

@@ -651,8 +651,8 @@ final class SimPostgres {
         standby = true;
     }
 
-    /// A standby heads for the latest timeline in the archive. It refuses to start if it has replayed WAL beyond that timeline's
-    /// switch point, but the control file of a former primary does not show how far its data pages have come.
+    /// A standby heads for the latest timeline in the archive. It refuses to start if it has written data pages beyond that timeline's
+    /// switch point, which the model does only at a restartpoint. The control file of a former primary does not show how far its data pages have come.
     private boolean refusesArchivedTimeline() {
         if (!standby || isolated || world.archived.isEmpty()) {
             return false;
@@ -664,7 +664,7 @@ final class SimPostgres {
         }
         return diverged
                 && latest.isOrFollows(world.checker.current())
-                && !latest.at(replayed).equals(branch.at(replayed));
+                && !latest.at(checkpoint).equals(branch.at(checkpoint));
     }
 
     /// What a rewind or a copy leaves: the WAL of that backup with any continuation that the server had, and no slots.
