@@ -4,11 +4,13 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.NoSuchFileException;
+import java.util.BitSet;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.pgwatchdog.database.TimelineHistory;
 import org.pgwatchdog.database.WalPosition;
+import org.pgwatchdog.database.files.Disk;
 
 /// Reads the WAL pages along the history of one timeline. The layout of their headers is the same from PostgreSQL 9.5 to 18. Only
 /// one thread may use an instance.
@@ -25,11 +27,11 @@ final class WalPages implements AutoCloseable {
     /// The search for the last page examines every page in this many bytes after a gap, and then one page at each such distance.
     private static final int WINDOW = 1 << 20;
 
-    /// It examines this many pages at the start of each of the next two segments.
+    /// It examines this many pages at the start of each later segment.
     private static final int FIRST_PAGES = 8;
 
-    /// It tries further segments at doubling distances, up to this one.
-    private static final int SEGMENTS_AHEAD = 1 << 10;
+    /// Files that are more segments ahead are ignored. With the default size, these are 256 TB of WAL.
+    private static final int SEGMENTS_MAX = 1 << 24;
 
     private final WalFiles files;
     private final SegmentNames names;
@@ -98,26 +100,48 @@ final class WalPages implements AutoCloseable {
 
     /// Returns the start of the last written page, even beyond a gap; that of the page with this LSN if there is no later one.
     long lastPageFrom(long lsn) throws IOException {
-        long page = startOfPage(lsn);
+        long page = Math.max(startOfPage(lsn), lastSegmentAfter(lsn));
         for (long later = anyPageAfter(page); later > page; later = anyPageAfter(page)) {
             page = later;
         }
         return page;
     }
 
-    /// Tries distant pages first, so that a large amount of WAL is crossed in a few steps.
+    /// Returns a written page of the last segment after this LSN that has one; zero if there is none. The directory is listed, because any
+    /// number of segments can be missing in between.
+    private long lastSegmentAfter(long lsn) throws IOException {
+        long first = lsn / names.size() + 1;
+        BitSet present = new BitSet();
+        Disk.forEach(
+                files.directory(),
+                file -> {
+                    files.filesRead().incrementAndGet();
+                    if (SegmentNames.isSegment(file)) {
+                        long distance = names.number(Disk.name(file)) - first;
+                        if (distance >= 0 && distance < SEGMENTS_MAX) {
+                            present.set((int) distance);
+                        }
+                    }
+                });
+        for (int distance = present.length() - 1;
+                distance >= 0;
+                distance = present.previousSetBit(distance - 1)) {
+            for (long index = 0; index < FIRST_PAGES; index++) {
+                long page = (first + distance) * names.size() + index * pageSize;
+                if (isWritten(page)) {
+                    return page;
+                }
+            }
+        }
+        return 0;
+    }
+
+    /// Tries distant pages first, so that a segment is crossed in a few steps.
     ///
     /// @return the given page if there is none
     private long anyPageAfter(long page) throws IOException {
         long segment = page - page % names.size();
-        for (int ahead = SEGMENTS_AHEAD; ahead > 0; ahead /= 2) {
-            long start = segment + ahead * names.size();
-            for (long index = 0; index < (ahead <= 2 ? FIRST_PAGES : 1); index++) {
-                if (isWritten(start + index * pageSize)) {
-                    return start + index * pageSize;
-                }
-            }
-        }
+
         for (long next = segment + names.size() - WINDOW; next > page; next -= WINDOW) {
             if (isWritten(next)) {
                 return next;
