@@ -7,16 +7,22 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
 import org.pgwatchdog.command.files.DurableFiles;
 import org.pgwatchdog.database.files.Disk;
+import org.pgwatchdog.database.files.HostFiles;
 import org.pgwatchdog.database.files.StartOverrides;
 import org.pgwatchdog.database.programs.ControlData;
 import org.pgwatchdog.database.timeline.TimelineFiles;
 import org.pgwatchdog.database.wal.FirstSegment;
+import org.pgwatchdog.database.wal.SplitRecord;
 import org.pgwatchdog.database.wal.WalFiles;
 
 /// Implements [TimelineFiles] for one server.
 record LaterTimelines(LocalServer server) implements TimelineFiles {
+    private static final Pattern SLOT = Pattern.compile("(?is)\\s*primary_slot_name\\b.*");
+    private static final String MISSING_SLOT = "pgwatchdog_awaits_comparison";
+
     @Override
     public int newest() {
         return Timeline.newest(server.data().path());
@@ -73,6 +79,31 @@ record LaterTimelines(LocalServer server) implements TimelineFiles {
             status.exclude(Disk.name(first.get().file()));
             status.exclude(Disk.name(first.get().parent().file()));
         }
+    }
+
+    @Override
+    public void holdStreaming() throws IOException {
+        if (HostFiles.replaceLines(
+                server.data().path(),
+                SLOT,
+                List.of(HostFiles.line("primary_slot_name", MISSING_SLOT)))) {
+            server.data().reload();
+        }
+    }
+
+    @Override
+    public boolean stopAndTruncate(WalPosition end) throws IOException {
+        server.stop();
+        boolean endsThere =
+                server.walContents()
+                        .near(server.storedWal().end())
+                        .filter(wal -> wal.end().equals(end))
+                        .isPresent();
+        if (!endsThere || server.data().runs()) {
+            return false;
+        }
+        new SplitRecord(new WalFiles(server.data()), end).remove();
+        return true;
     }
 
     @Override

@@ -157,6 +157,39 @@ prepare_standby() {
             override "$name = ''"
         fi
     done
+    # The standby would request the next segment, and so skip the beginning of a timeline that has abandoned its last record
+    # (SplitRecord). No server has this slot, and pgwatchdog replaces the line when it has compared the timelines.
+    hold="primary_slot_name = 'pgwatchdog_awaits_comparison'"
+    if [ ! -e "$state/maintenance" ] && [ ! -e "$data/backup_label" ] && ends_with_full_segment && ! is_disabled &&
+        ! grep -qsxF "$hold" "$data/postgresql.auto.conf"; then
+        append "$data/postgresql.auto.conf" "$hold" || exit 1
+    fi
+}
+
+# Whether the page at offset $2 of WAL segment $1 has been written. A recycled file has pages with earlier addresses.
+has_page() {
+    number=${1##*/????????}
+    [ "$(integer_at "$1" $(($2 + 8)) 8)" = $(((0x${number%????????} << 32) + 0x${number#????????} * segment + $2)) ]
+}
+
+# Whether the WAL ends on the last page of a segment. Recycled files follow the written ones, so a bisection finds the last.
+ends_with_full_segment() {
+    set -- "$data"/pg_wal/[0-9A-F]??????????????????????[0-9A-F]
+    shift $(($# - 1))
+    set -- "${1%????????????????}"????????????????
+    segment=$(integer_at "$1" 32 4) page=$(integer_at "$1" 36 4)
+    [ "${segment:-0}" -gt 0 ] && [ "${page:-0}" -gt 0 ] || return 1
+    count=$#
+    while [ "$count" -gt 1 ]; do
+        half=$((count / 2))
+        if (shift "$half" && has_page "$1" 0); then
+            shift "$half"
+            count=$((count - half))
+        else
+            count=$half
+        fi
+    done
+    has_page "$1" $((segment - page))
 }
 
 # Prints the integer of $3 bytes at offset $2 of file $1.

@@ -304,6 +304,47 @@ class PrimaryFenceScriptTest {
         assertThat(data.resolve("postgresql.auto.conf")).hasContent(settings);
     }
 
+    /// Recycled files follow the last written segment, and an earlier timeline has a full one.
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2, 5})
+    void aStandbyWhoseWalEndsWithAFullSegmentStartsWithoutItsSlot(int written) throws Exception {
+        StandbyStart.setManaged(state, true);
+        Path auto =
+                Files.writeString(
+                        data.resolve("postgresql.auto.conf"),
+                        "primary_slot_name = 'pgwatchdog_1'\n");
+        new DataDirectory(data).markStandby();
+        Files.createDirectory(data.resolve("pg_wal"));
+        writeSegment(1, 0, 128);
+        for (int number = 1; number <= 6; number++) {
+            writeSegment(2, number, number < written ? 128 : number == written ? 127 : 0);
+        }
+        beforeStart();
+        assertThat(auto).hasContent("primary_slot_name = 'pgwatchdog_1'");
+
+        writeSegment(2, written, 128);
+        beforeStart();
+        beforeStart();
+
+        assertThat(auto)
+                .hasContent(
+                        "primary_slot_name = 'pgwatchdog_1'\nprimary_slot_name = 'pgwatchdog_awaits_comparison'");
+    }
+
+    /// Writes the page headers of a segment of 1 MB. The pages after the written ones have the addresses of an earlier segment.
+    private void writeSegment(int timeline, int number, int writtenPages) throws IOException {
+        ByteBuffer segment = ByteBuffer.allocate(1 << 20).order(ByteOrder.nativeOrder());
+        segment.putInt(32, segment.capacity()).putInt(36, 8192);
+        for (int page = 0; page < 128; page++) {
+            long start =
+                    (page < writtenPages ? 1L << 32 : 0) + (0xF0L + number) * segment.capacity();
+            segment.putLong(page * 8192 + 8, start + page * 8192L);
+        }
+        Files.write(
+                data.resolve("pg_wal/%08X%08X%08X".formatted(timeline, 1, 0xF0 + number)),
+                segment.array());
+    }
+
     @Test
     void aServerThatPgwatchdogWasRestartingStartsAsAStandby() throws Exception {
         new StopNote(state, 1).write(new DataDirectory(data));

@@ -477,6 +477,9 @@ final class ManagedServer implements AutoCloseable {
     /// With synchronous replication the new primary commits nothing until a standby streams, and the WAL receiver starts only
     /// after all WAL has been replayed.
     private void followSuccessor(int primary) throws StepFailure, IOException, SessionException {
+        if (lastReport.has(Flag.SPLIT_RECORD)) {
+            return; // Its supervisor compares that record with the primary's history first.
+        }
         receiveFrom(upstream(primary, Slots.of(member.backend())));
         Report now = report();
         if (now.has(Flag.REPLAY_BLOCKED) && !now.server().synchronousNames().isBlank()) {

@@ -19,6 +19,7 @@ import org.pgwatchdog.replication.rules.Upkeep;
 import org.pgwatchdog.replication.rules.WalHistory;
 import org.pgwatchdog.replication.step.BackgroundCheckpoint;
 import org.pgwatchdog.replication.step.StepFailure;
+import org.pgwatchdog.session.SessionException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -324,7 +325,9 @@ final class StandbyActions {
         unlessOutdated(
                 basis,
                 () -> {
-                    database.receiveFrom(upstream);
+                    if (!connect(basis, upstream)) {
+                        return;
+                    }
                     if (timelineSwitch.redirect(basis.own(), basis.primary())) {
                         tell(
                                 true,
@@ -337,6 +340,52 @@ final class StandbyActions {
                         database.session().terminateQueries();
                     }
                 });
+    }
+
+    /// Points the server at the primary, unless it turns out to have WAL beyond the primary's switch point.
+    ///
+    /// @return false if it is left disconnected, or was restarted
+    private boolean connect(Basis basis, Upstream upstream)
+            throws StepFailure, IOException, SessionException {
+        Report own = basis.own();
+        Report primary = basis.primary();
+        if (database.local().isPresent() && own.timeline() < primary.timeline()) {
+            if (own.receiver().streams() && own.receiver().source() != primary.backend()) {
+                // The end of its WAL is read only while it receives none.
+                database.cutOff();
+                own = database.report();
+                if (WalEnd.isUnknown(own) || basis.history().hasLeft(own, primary)) {
+                    return false;
+                }
+            }
+            if (basis.history().hasAbandonedRecordOf(own)) {
+                if (timelineSwitch.restartWithoutRecord(WalEnd.of(own), upstream)) {
+                    tell(
+                            false,
+                            "was restarted without an incomplete WAL record, which the new timeline has abandoned");
+                }
+                return false;
+            }
+        }
+        database.receiveFrom(upstream);
+        return true;
+    }
+
+    /// Keeps a standby with a split record from reconnecting by itself, because its source may be on a new timeline by then. The next
+    /// [Upkeep.Step#FOLLOW] ends this.
+    void holdIfRecordIsSplit(Basis basis) {
+        Report own = basis.own();
+        boolean mayConnect =
+                own.is(Report.State.CRASHED_STANDBY)
+                        ? !own.has(Flag.ISOLATED)
+                        : own.receiver().managed() && !basis.primary().is(Report.State.PRIMARY);
+        if (own.has(Flag.SPLIT_RECORD) && mayConnect) {
+            try {
+                unlessOutdated(basis, () -> database.server().timelineFiles().holdStreaming());
+            } catch (StepFailure e) {
+                LOG.debug("the next round keeps backend {} from reconnecting", backend, e);
+            }
+        }
     }
 
     /// Gets it a slot on the primary, and tries its login there before anything is changed.

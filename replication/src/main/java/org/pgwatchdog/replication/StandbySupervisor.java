@@ -259,6 +259,9 @@ final class StandbySupervisor implements AutoCloseable {
             changedAt = Scheduler.now();
         }
         actions.keepFailoverSlots(view, basis);
+        if (!maintenance && !view.paused()) {
+            actions.holdIfRecordIsSplit(basis);
+        }
         if (!maintenance) {
             actions.disconnectIfDiverged(basis);
         }

@@ -4,7 +4,9 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
+import org.pgwatchdog.database.Upstream;
 import org.pgwatchdog.database.WalPosition;
+import org.pgwatchdog.database.control.ServerControl;
 import org.pgwatchdog.database.timeline.TimelineFiles;
 import org.pgwatchdog.replication.report.ReplayTime;
 import org.pgwatchdog.replication.rules.Report;
@@ -82,6 +84,27 @@ final class TimelineSwitch {
             }
             files().createFirstSegment(later.getKey(), later.getValue());
         }
+    }
+
+    /// Restarts a standby without the split record at which the primary's timeline has branched off, and points it at that primary. Its
+    /// startup process would otherwise go on waiting for the rest of the record.
+    ///
+    /// @return false if nothing was removed, so that the server must be compared again
+    boolean restartWithoutRecord(WalPosition switchPoint, Upstream upstream)
+            throws StepFailure, IOException {
+        ServerControl server = database.server();
+        if (server.isIsolated() && !server.acceptsPromotion()) {
+            return false; // A former primary would have to begin its crash recovery again.
+        }
+        boolean removed = files().stopAndTruncate(switchPoint);
+        if (removed) {
+            database.promotion().clear();
+            boolean _ = server.receiveFrom(upstream);
+            // The archive may have the same part of the record.
+            server.suspendArchiveAccess();
+        }
+        server.start(false);
+        return removed;
     }
 
     /// Restarts a standby whose recovery target keeps it from following this primary. It must have the primary's history file first,

@@ -18,6 +18,10 @@ import org.pgwatchdog.replication.rules.Trouble;
 
 /// Arranges faults at exact moments in a [Trio].
 record Faults(Trio trio) implements AutoCloseable {
+    /// The settings for a WAL archive that all servers share.
+    static final String ARCHIVE =
+            "archive_mode = on\narchive_command = 'cp %p copy && mv copy ../archive/%f'\nrestore_command = 'cp ../archive/%f %p 2>/dev/null'";
+
     /// Forms a cluster in which both standbys are synchronous and have row 1, and no commit completes without one of them.
     static Faults inSynchronousCluster(String... settings) throws Exception {
         Trio trio = new Trio(settings);
@@ -131,6 +135,13 @@ record Faults(Trio trio) implements AutoCloseable {
         } finally {
             signal("CONT", primary, "walsender");
         }
+    }
+
+    /// pgwatchdog starts a server with the log file of its last start, or with one of its own.
+    void assertNoPanic() throws Exception {
+        assertThat(trio.sh("cat log? *.log 2>/dev/null | grep PANIC || :"))
+                .as("SAFETY: no server has crashed")
+                .isEmpty();
     }
 
     /// Replaces the primary, and asserts that its successor has these rows.

@@ -26,12 +26,10 @@ import org.pgwatchdog.replication.rules.Trouble;
 @Tag("slow")
 @Tag("ci")
 final class TwoPhasePromotionTest {
-    private static final String ARCHIVE =
-            "archive_mode = on\narchive_command = 'cp %p copy && mv copy ../archive/%f'\nrestore_command = 'cp ../archive/%f %p 2>/dev/null'";
 
     @Test
     void noStandbyFollowsBeforeTheSwitchPointIsStored() throws Exception {
-        try (Faults faults = Faults.inSynchronousCluster(ARCHIVE)) {
+        try (Faults faults = Faults.inSynchronousCluster(Faults.ARCHIVE)) {
             Trio trio = faults.trio();
             Epoch first = trio.record().epoch();
             List<Report> meanwhile = new CopyOnWriteArrayList<>();

@@ -149,6 +149,41 @@ final class WalContentsTest {
         }
     }
 
+    @Test
+    void walIsFoundBeyondAnyNumberOfMissingSegments() throws Exception {
+        try (Faults faults =
+                new Faults(
+                        new Trio(
+                                "autovacuum = off",
+                                "wal_level = minimal",
+                                "max_wal_senders = 0"))) {
+            Trio trio = faults.trio();
+            trio.sql(0, "SELECT pg_switch_wal(); INSERT INTO written VALUES (1)");
+            long start = faults.flushed(0);
+            trio.sql(
+                    0,
+                    "SELECT pg_logical_emit_message(true, '', repeat('x', %d))"
+                            .formatted(5 * SEGMENT));
+            trio.sql(0, "INSERT INTO written VALUES (2)");
+            long end = faults.flushed(0);
+            trio.stop(0, "immediate");
+            WalContents wal = trio.server(0).walContents();
+            var replayed = new WalPosition(1, start);
+
+            for (int missing = 1; missing <= 4; missing++) {
+                Files.delete(faults.segment(0, start + (long) missing * SEGMENT));
+                assertThat(wal.afterReplay(replayed, 0))
+                        .as("SAFETY: %d missing segments", missing)
+                        .isEqualTo(
+                                new WalContents.Extent(
+                                        new WalPosition(1, end), List.of(), true, false));
+            }
+            Files.delete(faults.segment(0, end));
+            assertThat(wal.afterReplay(replayed, 0))
+                    .isEqualTo(new WalContents.Extent(replayed, List.of(), false, true));
+        }
+    }
+
     /// A promotion fills the rest of the segment with copies of its last page, and `pg_rewind` passes that file on.
     @Test
     void theEndIsExactInTheFirstSegmentOfATimeline() throws Exception {

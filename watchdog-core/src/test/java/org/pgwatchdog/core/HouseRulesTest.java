@@ -63,6 +63,7 @@ final class HouseRulesTest {
             ScratchDirectory 4: temporary files
             ServerLog 1: a log
             ServerShell 3: temporary files
+            SplitRecord 1: the end of a WAL segment, which it syncs
             SpoolDirectory 3: messages between running processes
             StateDirectoryWatch 1: a temporary file
             VoteStore 1: overwrites and syncs one sector, because elections wait for it

@@ -25,6 +25,15 @@ public interface TimelineFiles {
     /// Creates a missing first segment from that of the parent timeline, and keeps both out of the archive. No WAL receiver may be running.
     void createFirstSegment(long timeline, List<WalPosition> history) throws IOException;
 
+    /// Keeps the standby from streaming until it is given a source again. It requests a replication slot that no server has, so it still
+    /// fetches the history files of its source. `primary-fence.sh` does the same before a start.
+    void holdStreaming() throws IOException;
+
+    /// Stops the standby, and removes the incomplete record that begins at this position. Changes no WAL if any complete record follows.
+    ///
+    /// @return whether the WAL ends at that position now
+    boolean stopAndTruncate(WalPosition end) throws IOException;
+
     /// Restarts the standby with this `recovery_target_timeline`, which lasts until its next start.
     void restartOn(long timeline) throws IOException;
 

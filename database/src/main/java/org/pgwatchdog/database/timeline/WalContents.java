@@ -13,7 +13,8 @@ public interface WalContents {
     /// @param end the end of the last complete record, or of the last sign of a damaged one
     /// @param history the ancestors of that timeline, with their switch points
     /// @param damaged whether replay has come to an invalid record before that end
-    record Extent(WalPosition end, List<WalPosition> history, boolean damaged) {}
+    /// @param split whether an incomplete record begins at that end, and continues in a later segment
+    record Extent(WalPosition end, List<WalPosition> history, boolean damaged, boolean split) {}
 
     /// Reads the WAL of a running standby. The time that this takes does not depend on the amount of unreplayed WAL.
     ///

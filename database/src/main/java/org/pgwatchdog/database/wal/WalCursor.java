@@ -70,6 +70,11 @@ final class WalCursor {
         return Math.max(end, lastPage);
     }
 
+    /// After [#next] has failed: whether the incomplete record reaches the end of the segment in which it begins.
+    boolean isSplit() {
+        return lastPage / pages.segmentSize() > end / pages.segmentSize();
+    }
+
     /// Whether the bytes at this LSN could be the header of a record that follows one at or after `earliest`.
     static boolean linksBack(WalPages.Page page, long lsn, long earliest) {
         int offset = (int) (lsn - page.start());

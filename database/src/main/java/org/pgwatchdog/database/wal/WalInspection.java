@@ -20,20 +20,27 @@ import org.pgwatchdog.database.timeline.WalContents;
 public record WalInspection(WalFiles files, String name) implements WalContents {
     private static final Duration STALL_MAX = Duration.ofSeconds(10);
 
+    private record End(long lsn, boolean split) {}
+
     @Override
     public Extent afterReplay(WalPosition replayed, long received) throws IOException {
         return limited(() -> {
             long timeline = latestTimeline(replayed);
-            long end;
+            End end;
             try (WalPages pages = new WalPages(files, timeline)) {
                 long from = Math.max(replayed.offset(), beginningOf(timeline));
-                end = end(pages, from, pages.lastPageFrom(from), received);
+                // A standby reports the end of an abandoned record as received, also after it has
+                // removed that record.
+                boolean applies =
+                        timeline == replayed.timeline() || hasSegmentBefore(pages, received);
+                end = end(pages, from, pages.lastPageFrom(from), applies ? received : 0);
             }
             // A WAL receiver may have been writing, so the next record is read last.
             boolean damaged;
             try (WalPages pages = new WalPages(files, timeline)) {
                 damaged =
-                        end > replayed.offset() && !new WalCursor(pages, replayed.offset()).next();
+                        end.lsn() > replayed.offset()
+                                && !new WalCursor(pages, replayed.offset()).next();
             }
             if (files.data().control().checkpoint().offset() > replayed.offset()) {
                 throw new IOException("a restartpoint may have removed the WAL at " + replayed);
@@ -81,6 +88,10 @@ public record WalInspection(WalFiles files, String name) implements WalContents 
                         record -> !record.isCommit() || record.commitTime().isBefore(since)));
     }
 
+    private static boolean hasSegmentBefore(WalPages pages, long lsn) throws IOException {
+        return lsn > 0 && pages.read(lsn - 1 - (lsn - 1) % pages.segmentSize()).isPresent();
+    }
+
     /// Whether all records between the two positions are valid and satisfy the condition.
     private boolean reaches(long from, WalPosition to, Predicate<WalCursor> condition)
             throws IOException {
@@ -105,7 +116,7 @@ public record WalInspection(WalFiles files, String name) implements WalContents 
                             Long.MAX_VALUE)) {
                 long beginning = beginningOf(timeline);
                 try (WalPages pages = new WalPages(files, timeline)) {
-                    if (end(pages, beginning, pages.lastPageFrom(beginning), 0) > beginning) {
+                    if (end(pages, beginning, pages.lastPageFrom(beginning), 0).lsn() > beginning) {
                         return timeline;
                     }
                 }
@@ -122,7 +133,7 @@ public record WalInspection(WalFiles files, String name) implements WalContents 
     /// Returns the end of the last valid record, or of any later WAL that cannot be the beginning of an incomplete record.
     ///
     /// @param from the start or the end of a record, before which nothing is read
-    private static long end(WalPages pages, long from, long lastPage, long received)
+    private static End end(WalPages pages, long from, long lastPage, long received)
             throws IOException {
         WalCursor tail = lastRecords(pages, from, lastPage);
         long explained = tail.incompleteUpTo();
@@ -137,7 +148,8 @@ public record WalInspection(WalFiles files, String name) implements WalContents 
                 end = later.next() ? Math.max(end, later.end()) : end;
             }
         }
-        return received > explained ? Math.max(end, received) : end;
+        end = received > explained ? Math.max(end, received) : end;
+        return new End(end, end == tail.end() && tail.isSplit());
     }
 
     /// Returns a cursor that has read all valid records from the last page on which one begins.
@@ -157,11 +169,12 @@ public record WalInspection(WalFiles files, String name) implements WalContents 
         return cursor;
     }
 
-    private Extent extent(long timeline, long end, boolean damaged) throws IOException {
+    private Extent extent(long timeline, End end, boolean damaged) throws IOException {
         return new Extent(
-                new WalPosition(timeline, end),
+                new WalPosition(timeline, end.lsn()),
                 TimelineHistory.read(files.data(), timeline),
-                damaged);
+                damaged,
+                end.split());
     }
 
     private <T> T limited(Callable<T> work) throws IOException {

@@ -81,7 +81,8 @@ record SimFiles(SimPostgres server) implements ServerFiles, WalContents, Timelin
     }
 
     private Extent extent(boolean damaged) {
-        return new Extent(server.branch.positionOf(server.end), server.branch.ends(), damaged);
+        return new Extent(
+                server.branch.positionOf(server.end), server.branch.ends(), damaged, false);
     }
 
     @Override
@@ -118,6 +119,16 @@ record SimFiles(SimPostgres server) implements ServerFiles, WalContents, Timelin
 
     @Override
     public void createFirstSegment(long timeline, List<WalPosition> history) {
+        throw notSimulated();
+    }
+
+    @Override
+    public void holdStreaming() {
+        throw notSimulated();
+    }
+
+    @Override
+    public boolean stopAndTruncate(WalPosition end) {
         throw notSimulated();
     }
 

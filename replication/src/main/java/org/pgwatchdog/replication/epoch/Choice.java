@@ -103,7 +103,9 @@ public record Choice(
         boolean hasNoOtherWal =
                 one.is(Report.State.EMPTY)
                         || one.is(Report.State.DAMAGED)
-                        || (one.timeline() > 0 && WalEnd.hasRecordsOf(successor, one));
+                        || (one.timeline() > 0
+                                && WalEnd.hasRecordsOf(successor, one)
+                                && !one.has(Flag.SPLIT_RECORD));
         return !hasNoOtherWal && !cannotConnect(one);
     }
 

@@ -59,8 +59,11 @@ record DiskPosition(ServerControl server) {
     }
 
     private static Details verified(Details details, WalContents.Extent extent) {
-        return details.with(
-                details.measurements().with(new WalEnd(extent.end().offset(), extent.damaged())));
+        Details result =
+                details.with(
+                        details.measurements()
+                                .with(new WalEnd(extent.end().offset(), extent.damaged())));
+        return extent.split() ? result.with(Flag.SPLIT_RECORD) : result;
     }
 
     private static Report at(Report report, WalPosition position, Details details) {

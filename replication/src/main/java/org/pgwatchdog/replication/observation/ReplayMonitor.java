@@ -76,7 +76,7 @@ public final class ReplayMonitor {
 
     /// A failover must learn at once that a backlog is gone.
     private boolean hasChanged(Report report) {
-        long backlog = report.position().offset() - report.server().replayed();
+        long backlog = WalEnd.reachable(report) - report.server().replayed();
         return report.state() != sampled.state()
                 || (step.isPresent()
                         && backlog < BACKLOG_MIN
@@ -103,7 +103,7 @@ public final class ReplayMonitor {
                 WalEnd.isUnknown(report)
                         && WalEnd.isUnknown(sampled)
                         && (replaysUnknownWal || replayed > sampled.server().replayed());
-        long end = report.position().offset();
+        long end = WalEnd.reachable(report);
         long goal = report.receiver().streams() ? Math.max(end, primaryPosition) : end;
         boolean hasBacklog = replayed > 0 && goal - replayed >= BACKLOG_MIN;
         boolean pending =

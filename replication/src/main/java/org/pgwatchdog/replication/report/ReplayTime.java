@@ -41,7 +41,7 @@ public final class ReplayTime {
     public static long backlog(Report standby) {
         long received =
                 standby.is(Report.State.STANDBY)
-                        ? standby.position().offset() - standby.server().replayed()
+                        ? WalEnd.reachable(standby) - standby.server().replayed()
                         : 0;
         return Math.max(received, replayOf(standby).backlogBytes());
     }

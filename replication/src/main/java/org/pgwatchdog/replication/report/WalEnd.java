@@ -46,6 +46,12 @@ public record WalEnd(long lsn, boolean damaged) {
         return mayBeIncomplete ? positionAt(server, server.server().replayed()) : server.position();
     }
 
+    /// Returns the LSN that replay can reach with the WAL in this report, which excludes an incomplete record if one is known.
+    public static long reachable(Report server) {
+        long position = server.position().offset();
+        return isVerified(server) ? Math.min(position, of(server).offset()) : position;
+    }
+
     /// Returns this LSN with the timeline on which the server has the WAL before it.
     public static WalPosition positionAt(Report server, long lsn) {
         for (WalPosition end : server.details().history()) {

@@ -98,7 +98,9 @@ public record Details(
         /// This standby has a `restore_command`.
         USES_ARCHIVE,
         /// Its node has not answered, so this report is from SQL, through which no order with an epoch reaches it.
-        NODE_UNREACHABLE
+        NODE_UNREACHABLE,
+        /// Its WAL ends in an incomplete record that continues in a later segment, from which it would begin to stream.
+        SPLIT_RECORD
     }
 
     public Details {

@@ -799,7 +799,7 @@ public final class Succession {
                         .filter(one ->
                                 (view.isAttached(one.backend()) && isFit(one)) || isForced(one))
                         .filter(one ->
-                                one.hasAllOf(furthest)
+                                needsNothingFrom(one, furthest)
                                         || (canCatchUp
                                                 && !one.has(Flag.RELOAD_FAILS)
                                                 && mayCatchUp(one)))
@@ -807,7 +807,7 @@ public final class Succession {
         Optional<Report> candidate =
                 new SuccessorRanking(wish, limits, planned, promoted, besideLeader)
                         .best(candidates, furthest);
-        if (candidate.isPresent() && !candidate.get().hasAllOf(furthest)) {
+        if (candidate.isPresent() && !needsNothingFrom(candidate.get(), furthest)) {
             return new Step.CatchUp(candidate.get().backend(), furthest.backend());
         }
         Report successor = candidate.orElse(furthest);
@@ -824,6 +824,11 @@ public final class Succession {
         }
         promoted = id;
         return new Step.Promote(id);
+    }
+
+    /// An incomplete record is not worth fetching.
+    private static boolean needsNothingFrom(Report one, Report source) {
+        return one.hasAllOf(source) || WalEnd.hasRecordsOf(one, source);
     }
 
     /// Whether this standby may fetch WAL from another standby. A former primary stays isolated unless it is the

@@ -35,6 +35,14 @@ public record WalHistory(List<WalPosition> ends, long oldest) {
                 && !(listed && theirs.contains(own));
     }
 
+    /// Whether this primary's history branches off at the start of a server's split record, which the server must then remove.
+    ///
+    /// For example, A was lost while it sent a record that begins at LSN 100, and B was promoted there. C has the part of that record up to
+    /// the end of its segment, and would request the timeline of B from the next segment on.
+    public boolean hasAbandonedRecordOf(Report server) {
+        return server.has(Details.Flag.SPLIT_RECORD) && ends.contains(WalEnd.of(server));
+    }
+
     /// The LSN up to which a server has the same WAL as this primary.
     public long divergenceOf(Report server, Report primary) {
         return server.position().offset()
