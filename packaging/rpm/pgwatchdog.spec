@@ -8,6 +8,7 @@ Requires: shadow-utils
 Requires(pre): shadow-utils
 Requires: iproute
 Requires: iputils
+Requires: diffutils
 Recommends: sudo
 
 # Nothing is compiled here, and the cache of classes fits the files as they are.

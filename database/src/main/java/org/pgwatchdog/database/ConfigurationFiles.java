@@ -39,7 +39,11 @@ public final class ConfigurationFiles {
 
     /// Whether `postgresql.auto.conf` has temporary lines for the start of a standby.
     public boolean hasStartOverrides() {
-        return new StartOverrides(data).exist();
+        try {
+            return new StartOverrides(data).exist();
+        } catch (IOException _) {
+            return true;
+        }
     }
 
     /// Has PostgreSQL parse its configuration together with this assignment, which other users can see on its command line.

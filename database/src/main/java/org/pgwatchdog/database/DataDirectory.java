@@ -57,7 +57,7 @@ public record DataDirectory(Path path) implements ServerFiles {
     /// The entries that can appear in a directory after it has been emptied.
     private static final Pattern LEFTOVERS =
             Pattern.compile(
-                    "pg_wal|standby\\.signal.*|postgresql\\.auto\\.conf.*|pgwatchdog\\.(pgpass|overrides|applied).*"
+                    "pg_wal|standby\\.signal.*|postgresql\\.auto\\.conf.*|pgwatchdog\\.(pgpass|overrides|applied|restore).*"
                             + "|postmaster\\.(pid|opts)|log|current_logfiles|core(\\.[0-9]+)?");
 
     /// What a server does.

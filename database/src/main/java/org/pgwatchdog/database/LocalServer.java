@@ -16,6 +16,7 @@ import org.jspecify.annotations.Nullable;
 import org.pgwatchdog.command.CommandOutcome;
 import org.pgwatchdog.command.files.DurableFiles;
 import org.pgwatchdog.command.progress.LongStep;
+import org.pgwatchdog.database.archive.RestoreCommand;
 import org.pgwatchdog.database.control.ServerControl;
 import org.pgwatchdog.database.control.ServerRewind;
 import org.pgwatchdog.database.files.Disk;
@@ -381,10 +382,10 @@ public final class LocalServer implements ServerControl {
         }
         new TimelineReservation(data).removeUnused();
         // systemd or the fence may be starting the server too, with the same files.
-        overrides.removeAllBut(
-                overrides.isolates()
-                        ? StandbyStart.UNCHECKED_FORMER_PRIMARY
-                        : StandbyStart.NO_RECOVERY_TARGET);
+        overrides.removeAllBut(StandbyStart.UNCHECKED_FORMER_PRIMARY);
+        if (!StandbyStart.wasPrimary(data)) {
+            boolean _ = new RestoreCommand(data).guard();
+        }
         overrides.add(StandbyStart.overrides(data));
         overrides.add(more);
         Optional<String> failure = attemptStart();
@@ -448,7 +449,22 @@ public final class LocalServer implements ServerControl {
     @Override
     public void restoreArchiveAccess() throws IOException {
         if (overrides.exist()) {
-            overrides.removeAll();
+            StandbyStart.release(data);
+            data.reload();
+        }
+    }
+
+    /// Whether it is kept from the archive.
+    @Override
+    public boolean isArchiveSuspended() throws IOException {
+        return overrides.suspendsArchive();
+    }
+
+    /// Keeps the archive from replacing the WAL of a standby, with its current `restore_command`. A primary gets its own setting back.
+    @Override
+    public void guardArchive() throws IOException {
+        RestoreCommand command = new RestoreCommand(data);
+        if (data.role() == DataDirectory.Role.PRIMARY ? command.removeGuard() : command.guard()) {
             data.reload();
         }
     }
@@ -576,7 +592,7 @@ public final class LocalServer implements ServerControl {
             if (upstream.conninfo().isEmpty()) {
                 return false;
             }
-            overrides.removeAll();
+            StandbyStart.release(data);
         }
         boolean changed = HostFiles.write(data, data.path(), upstream);
         // Also ends its pause between two attempts.

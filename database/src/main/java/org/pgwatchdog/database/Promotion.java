@@ -6,7 +6,6 @@ import java.util.Optional;
 import java.util.concurrent.locks.LockSupport;
 import org.pgwatchdog.command.CommandOutcome;
 import org.pgwatchdog.database.fence.FencedServer;
-import org.pgwatchdog.database.files.StartOverrides;
 import org.pgwatchdog.database.programs.PostgresPrograms;
 
 /// Makes a primary of a server that was kept from being one. Blocks, with a limit.
@@ -67,7 +66,7 @@ final class Promotion {
 
     private Optional<String> promote() throws IOException {
         // With its restore_command the server finds out which timeline numbers are in use.
-        new StartOverrides(data).removeAll();
+        StandbyStart.release(data);
         data.reload();
         CommandOutcome outcome = PostgresPrograms.of(data).promote(PROMOTION_MAX);
         return outcome.succeeded()

@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.pgwatchdog.command.files.DurableFiles;
+import org.pgwatchdog.database.archive.RestoreCommand;
 import org.pgwatchdog.database.files.Disk;
 import org.pgwatchdog.database.files.StartOverrides;
 import org.pgwatchdog.database.programs.ControlData;
@@ -99,6 +100,14 @@ public final class StandbyStart {
             lines.addAll(NO_RECOVERY_TARGET);
         }
         return lines.stream().distinct().toList();
+    }
+
+    /// Removes the temporary lines of a start, and so gives the server its archive back, with the guard. It needs a reload afterwards.
+    static void release(DataDirectory data) throws IOException {
+        if (data.role() != DataDirectory.Role.PRIMARY) {
+            boolean _ = new RestoreCommand(data).guard();
+        }
+        new StartOverrides(data).removeAllBut(List.of());
     }
 
     /// The usual case, with two runs of `postgres` instead of six: it refuses a second recovery target beside the one given here.

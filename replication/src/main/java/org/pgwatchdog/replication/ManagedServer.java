@@ -70,7 +70,7 @@ final class ManagedServer implements AutoCloseable {
     private volatile boolean repairing;
     private volatile boolean rebuiltWhileRunning;
     private volatile boolean recoveryAbandoned;
-    private volatile boolean archiveSuspended;
+
     private volatile TimeLimit leaving = new TimeLimit(Duration.ZERO);
     private volatile Report lastReport = Report.unknown(-1);
 
@@ -408,10 +408,11 @@ final class ManagedServer implements AutoCloseable {
         }
     }
 
-    /// Keeps a standby from following a successor through the archive before it is told to follow.
-    private void suspendArchive() throws IOException {
+    /// Keeps a standby from the archive until its replay has reached the next primary's timeline. It could otherwise follow an unverified
+    /// successor, or read a segment of its own timeline that continues beyond the switch point.
+    void suspendArchive() throws IOException {
         if (local.isPresent() && local.get().data().version() >= RELOADS_RESTORE_COMMAND) {
-            archiveSuspended = true;
+
             local.get().suspendArchiveAccess();
         }
     }
@@ -505,10 +506,6 @@ final class ManagedServer implements AutoCloseable {
         boolean released = isIsolated() && !upstream.conninfo().isEmpty();
         if (!upstream.conninfo().isEmpty()) {
             promotion.clear();
-            if (archiveSuspended && !released) {
-                server().restoreArchiveAccess();
-            }
-            archiveSuspended = false;
         }
         boolean changed = write(upstream);
         if ((version < RELOADS && (changed || !runsWith(upstream)))

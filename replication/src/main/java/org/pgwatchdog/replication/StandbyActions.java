@@ -2,11 +2,13 @@ package org.pgwatchdog.replication;
 
 import java.io.IOException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.pgwatchdog.command.time.Task;
 import org.pgwatchdog.command.time.Waits;
 import org.pgwatchdog.database.Upstream;
+import org.pgwatchdog.database.WalPosition;
 import org.pgwatchdog.replication.report.WalEnd;
 import org.pgwatchdog.replication.rules.ClusterView;
 import org.pgwatchdog.replication.rules.Details.Flag;
@@ -47,6 +49,9 @@ final class StandbyActions {
     private String formerSlot = "";
 
     private int toldSource = -1;
+
+    /// The server's state and the time of its last reload when [#guardArchive] last succeeded.
+    private Object guardedFor = "";
 
     /// What a step was decided on.
     ///
@@ -177,12 +182,41 @@ final class StandbyActions {
                         }
                         if (needsArchive
                                 || own.is(Report.State.PRIMARY)
-                                || own.receiver().streams()) {
+                                || (own.receiver().streams()
+                                        && database.server().isArchiveSuspended()
+                                        && replaysLatestTimeline(own))) {
                             database.server().restoreArchiveAccess();
                         }
                     });
         } catch (StepFailure e) {
             LOG.debug("the next round removes the temporary settings of backend {}", backend, e);
+        }
+    }
+
+    /// A WAL receiver appears to stream before it has fetched the history files, so the last report of the primary counts too.
+    private boolean replaysLatestTimeline(Report own) throws StepFailure, IOException {
+        WalPosition replayed = WalEnd.positionAt(own, own.server().replayed());
+        Report primary = databases.lastPrimary();
+        int source = own.receiver().source();
+        return (source == primary.backend() || source == Report.Receiver.STRANGER)
+                && replayed.timeline() >= primary.timeline()
+                && database.server().timelineFiles().continuing(replayed).isEmpty();
+    }
+
+    /// Adapts the check of archived segments to the server's role, and to its `restore_command` after each reload.
+    void guardArchive(Report own) {
+        Object now = List.of(own.state(), database.session().lastReload());
+        boolean mayChange =
+                own.is(Report.State.PRIMARY)
+                        || own.is(Report.State.STARTING)
+                        || own.has(Flag.USES_ARCHIVE);
+        try {
+            if (mayChange && database.local().isPresent() && !now.equals(guardedFor)) {
+                database.server().guardArchive();
+            }
+            guardedFor = now;
+        } catch (StepFailure | IOException e) {
+            LOG.debug("the next round checks the restore_command of backend {}", backend, e);
         }
     }
 
@@ -350,6 +384,9 @@ final class StandbyActions {
         Report own = basis.own();
         Report primary = basis.primary();
         if (database.local().isPresent() && own.timeline() < primary.timeline()) {
+            if (own.has(Flag.USES_ARCHIVE) && !basis.history().isGoneFor(WalEnd.replayable(own))) {
+                database.suspendArchive();
+            }
             if (own.receiver().streams() && own.receiver().source() != primary.backend()) {
                 // The end of its WAL is read only while it receives none.
                 database.cutOff();

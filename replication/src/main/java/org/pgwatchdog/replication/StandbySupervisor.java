@@ -249,6 +249,7 @@ final class StandbySupervisor implements AutoCloseable {
         StandbyActions.Basis basis =
                 new StandbyActions.Basis(own, source.report(), source.history(), failoverOrders);
         actions.updatePromotionNote(basis);
+        actions.guardArchive(own);
         if (!maintenance || own.streamsFrom(view.primary())) {
             actions.removeStartOverrides(basis);
             actions.repairWal(own);

@@ -138,10 +138,15 @@ record Faults(Trio trio) implements AutoCloseable {
     }
 
     /// pgwatchdog starts a server with the log file of its last start, or with one of its own.
+    String serverLogs() throws Exception {
+        return trio.sh("cat log? *.log 2>/dev/null || :");
+    }
+
     void assertNoPanic() throws Exception {
-        assertThat(trio.sh("cat log? *.log 2>/dev/null | grep PANIC || :"))
+        assertThat(serverLogs().lines())
                 .as("SAFETY: no server has crashed")
-                .isEmpty();
+                .isNotEmpty()
+                .noneMatch(line -> line.contains("PANIC"));
     }
 
     /// Replaces the primary, and asserts that its successor has these rows.

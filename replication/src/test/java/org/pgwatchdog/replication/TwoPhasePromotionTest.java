@@ -47,7 +47,7 @@ final class TwoPhasePromotionTest {
             assertThat(other.has(Details.Flag.USES_ARCHIVE))
                     .isEqualTo(other.server().version() < 14);
             trio.awaitFollowing(0, 2);
-            assertThat(trio.sql(2, "SHOW restore_command")).isNotEmpty();
+            trio.until("the archive", () -> trio.report(2).has(Details.Flag.USES_ARCHIVE));
             assertThat(trio.record().epoch().start())
                     .isEqualTo(
                             new WalPosition(

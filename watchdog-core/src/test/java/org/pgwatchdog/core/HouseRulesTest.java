@@ -59,7 +59,7 @@ final class HouseRulesTest {
             ProgramShell 1: the output of a program
             RestartMark 1: a file in /run
             RestartNote 2: valid only until the next boot
-            RestoredWal 1: temporary files
+            RestoreCommand 1: temporary files
             ScratchDirectory 4: temporary files
             ServerLog 1: a log
             ServerShell 3: temporary files

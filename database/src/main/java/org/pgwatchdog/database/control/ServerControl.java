@@ -65,6 +65,10 @@ public interface ServerControl {
 
     void restoreArchiveAccess() throws IOException;
 
+    boolean isArchiveSuspended() throws IOException;
+
+    void guardArchive() throws IOException;
+
     void manageSynchronousStandbys(String setting) throws IOException;
 
     boolean lacksSynchronousStandbys(String setting) throws IOException;

@@ -7,6 +7,7 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
@@ -28,6 +29,10 @@ public record StartOverrides(DataDirectory data) {
     /// With these lines a standby replays only the WAL in its own `pg_wal`.
     public static final List<String> ISOLATION = List.of(line("primary_conninfo", ""), NO_ARCHIVE);
 
+    /// The script in the data directory that the *guard* runs: a line that repeats the operator's `restore_command` with a check of its
+    /// result. That line stays for as long as the server is a standby.
+    public static final String GUARD_SCRIPT = "pgwatchdog.restore.sh";
+
     public static String line(String name, String value) {
         return name + " = '" + value + "'";
     }
@@ -37,8 +42,59 @@ public record StartOverrides(DataDirectory data) {
         return read(LIST).containsAll(ISOLATION);
     }
 
-    public boolean exist() {
-        return Files.exists(data.path().resolve(LIST));
+    /// Whether there are lines other than the guard.
+    public boolean exist() throws IOException {
+        return !read(LIST).stream().allMatch(StartOverrides::isGuard);
+    }
+
+    /// Whether the server is kept from the archive.
+    public boolean suspendsArchive() throws IOException {
+        return read(LIST).contains(NO_ARCHIVE);
+    }
+
+    private static boolean isGuard(String line) {
+        return line.contains(GUARD_SCRIPT);
+    }
+
+    /// Replaces or removes the guard. It takes precedence over the operator's lines, but not over [#NO_ARCHIVE].
+    ///
+    /// @return whether `postgresql.auto.conf` has changed
+    public boolean setGuard(Optional<String> guard) throws IOException {
+        synchronized (HostFiles.AUTO_LOCK) {
+            List<String> listed = read(LIST);
+            if (guard.isEmpty() && listed.stream().noneMatch(StartOverrides::isGuard)) {
+                return false;
+            }
+            List<String> before = read(HostFiles.AUTO);
+            List<String> wanted = new ArrayList<>(guard.stream().toList());
+            List<String> auto = new ArrayList<>(before);
+            auto.removeIf(StartOverrides::isGuard);
+            if (listed.contains(NO_ARCHIVE)) {
+                removeLast(auto, NO_ARCHIVE);
+                wanted.add(NO_ARCHIVE);
+            }
+            auto.addAll(wanted);
+            boolean changed = !restoreLines(auto).equals(restoreLines(before));
+            guard.filter(line -> !listed.contains(line)).ifPresent(listed::add);
+            write(LIST, listed);
+            if (changed) {
+                write(HostFiles.AUTO, auto);
+            }
+            remove(line -> isGuard(line) && !wanted.contains(line));
+            return changed;
+        }
+    }
+
+    private static List<String> restoreLines(List<String> lines) {
+        return lines.stream()
+                .filter(line -> new AutoConf(List.of(line)).values().containsKey("restore_command"))
+                .toList();
+    }
+
+    /// Writes the other lines of `postgresql.auto.conf` to a file of that name in another directory.
+    public void copyPermanentLinesTo(Path directory) throws IOException {
+        new StartOverrides(new DataDirectory(directory))
+                .write(HostFiles.AUTO, permanentLines().lines());
     }
 
     /// Appends the lines, each only once.
@@ -107,12 +163,12 @@ public record StartOverrides(DataDirectory data) {
         removeAllBut(ISOLATION);
     }
 
-    /// Removes all temporary lines except these.
+    /// Removes all temporary lines except these and the guard.
     public void removeAllBut(List<String> kept) throws IOException {
-        remove(line -> !kept.contains(line));
+        remove(line -> !kept.contains(line) && !isGuard(line));
     }
 
-    /// Removes all temporary lines.
+    /// Removes all temporary lines, including the guard.
     public void removeAll() throws IOException {
         remove(_ -> true);
     }

@@ -4,27 +4,22 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.List;
 import org.pgwatchdog.command.files.DurableFiles;
 import org.pgwatchdog.command.progress.LongStep;
 import org.pgwatchdog.database.DataDirectory;
 import org.pgwatchdog.database.RewindRefusal;
 import org.pgwatchdog.database.WalArchive;
+import org.pgwatchdog.database.archive.RestoreCommand;
 import org.pgwatchdog.database.files.Disk;
-import org.pgwatchdog.database.files.HostFiles;
-import org.pgwatchdog.database.files.StartOverrides;
 import org.pgwatchdog.database.programs.PostgresPrograms;
-import org.pgwatchdog.database.programs.ServerSettings;
 import org.pgwatchdog.database.programs.ServerShell;
 import org.pgwatchdog.database.wal.SegmentNames;
 
 /// Fetches WAL segments that `pg_rewind` lacks from the archive into `pg_wal`. The option `--restore-target-wal` cannot do
-/// that: PostgreSQL 12 lacks it, 13 and 14 do not find Debian's configuration, and [StartOverrides] hide the command.
+/// that: PostgreSQL 12 lacks it, 13 and 14 do not find Debian's configuration, and the temporary settings of a start hide the command.
 public final class RestoredWal {
     /// The time for one segment.
     private static final Duration LIMIT = Duration.ofMinutes(5);
-
-    private static final Duration READING_LIMIT = Duration.ofSeconds(10);
 
     /// Segments that may not be needed take at most this fraction of the free space, so that the rewind has room.
     private static final int FREE_SPACE_DIVISOR = 4;
@@ -92,7 +87,7 @@ public final class RestoredWal {
     }
 
     private String requiredCommand(String need) throws IOException {
-        String command = restoreCommand();
+        String command = new RestoreCommand(data).configured();
         if (command.isBlank()) {
             throw RewindRefusal.permanent(
                     need,
@@ -146,29 +141,6 @@ public final class RestoredWal {
         long size = Files.exists(temporary) ? Files.size(temporary) : 0;
         if (size < 1 << 20 || Long.bitCount(size) != 1) {
             throw new IOException("restore_command has not delivered a complete segment");
-        }
-    }
-
-    /// The setting without the temporary overrides. They stay in force: PostgreSQL reads a copy of `postgresql.auto.conf`.
-    private String restoreCommand() throws IOException {
-        ServerSettings settings = new ServerSettings(data);
-        Path scratch = Files.createTempDirectory("pgwatchdog");
-        try {
-            Disk.ownLike(scratch, data.path());
-            for (String name : List.of(HostFiles.AUTO, StartOverrides.LIST)) {
-                if (Files.exists(data.path().resolve(name))) {
-                    byte[] content = Files.readAllBytes(data.path().resolve(name));
-                    Disk.store(scratch, scratch.resolve(name), content);
-                }
-            }
-            new StartOverrides(new DataDirectory(scratch)).removeAll();
-            List<String> words = settings.withOptions("-C", "restore_command");
-            words.addAll(List.of("-c", "config_file=" + settings.value("config_file")));
-            words.addAll(List.of("-c", "data_directory=" + scratch));
-            String printed = PostgresPrograms.of(data).run("postgres", words, "", READING_LIMIT);
-            return printed.lines().reduce((_, later) -> later).orElse("");
-        } finally {
-            Disk.remove(scratch);
         }
     }
 }

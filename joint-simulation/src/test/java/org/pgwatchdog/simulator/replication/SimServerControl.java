@@ -165,6 +165,14 @@ record SimServerControl(SimDaemon daemon, SimPostgres server) implements ServerC
     }
 
     @Override
+    public boolean isArchiveSuspended() {
+        return server.isolated;
+    }
+
+    @Override
+    public void guardArchive() {}
+
+    @Override
     public void manageSynchronousStandbys(String setting) throws IOException {
         writeFile();
         server.synchronous.inFile = setting;

@@ -82,6 +82,11 @@ record SimSession(SimDaemon daemon, SimPostgres server) implements ServerSession
     }
 
     @Override
+    public String lastReload() {
+        return "";
+    }
+
+    @Override
     public Optional<Confirmations> confirmations() throws SessionException {
         return ask(() ->
                 server.standby ? Optional.empty() : Optional.of(server.synchronous.observe()));

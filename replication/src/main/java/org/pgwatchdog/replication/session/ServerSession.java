@@ -27,6 +27,9 @@ public interface ServerSession extends AutoCloseable {
     /// Returns a report in which nothing is from an earlier one.
     Report freshReport() throws SessionException;
 
+    /// When the server had last read its configuration, according to the last report; empty before the first one. Returns at once.
+    String lastReload();
+
     /// Returns how the commits of a primary are being confirmed; empty for a standby.
     Optional<Confirmations> confirmations() throws SessionException;
 

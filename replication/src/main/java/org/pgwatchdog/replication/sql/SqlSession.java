@@ -147,6 +147,11 @@ public final class SqlSession implements ServerSession {
     }
 
     @Override
+    public String lastReload() {
+        return status.lastReload();
+    }
+
+    @Override
     public Optional<Confirmations> confirmations() throws SessionException {
         return status.confirmations();
     }

@@ -69,6 +69,7 @@ public final class StatusQueries {
         STANDBY("standby"),
         SYSTEM_ID("(SELECT system_identifier FROM pg_control_system())"),
         STARTED("pg_postmaster_start_time()"),
+        RELOADED("pg_conf_load_time()"),
         /// The timeline that is being written or streamed; empty for an idle standby.
         TIMELINE(
                 """
@@ -183,6 +184,8 @@ public final class StatusQueries {
     /// The start time and `synchronous_standby_names` with which the checkpointer of a standby was last seen waiting.
     private volatile String checkpointerHasSeen = "";
 
+    private volatile String lastReload = "";
+
     /// @param managedConninfo the `primary_conninfo` that pgwatchdog would give it, by the number of its source
     public StatusQueries(
             Supplier<ReplicationPlan> plan,
@@ -207,6 +210,7 @@ public final class StatusQueries {
     public Report report() throws SessionException {
         List<String> row = sql.ask(REPORT).getFirst();
         timelines.serverStartedAt(Column.STARTED.of(row));
+        lastReload = Column.RELOADED.of(row);
         boolean standby = Column.STANDBY.isTrue(row);
         String conninfo = standby ? Column.CONNINFO.of(row) : "";
         int source = plan.get().sourceOf(conninfo);
@@ -237,6 +241,10 @@ public final class StatusQueries {
                         slots(Column.SLOTS.of(row))),
                 Trouble.NONE,
                 commits.addTo(configuration.addTo(details(row, timeline)), !standby, synchronous));
+    }
+
+    String lastReload() {
+        return lastReload;
     }
 
     private static boolean replaysFiles(List<String> row) {

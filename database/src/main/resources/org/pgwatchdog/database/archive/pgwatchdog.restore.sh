@@ -1,0 +1,60 @@
+#!/bin/sh
+# pgwatchdog appends this check to the restore_command of a standby (docs/failover/data-safety.md).
+#
+#   pgwatchdog.restore.sh NAME FILE
+#
+# PostgreSQL replaces its own WAL segment NAME with any FILE that the archive delivers. This script fails if FILE lacks WAL
+# that the standby has, because the standby may have confirmed commits there. PostgreSQL then reads its own segment.
+set -u
+name=$1 own=pg_wal/$1 restored=$2
+export LC_ALL=C
+
+# Prints the integer of $2 bytes at offset $1 of the restored file.
+integer_at() {
+    od -An -t "d$2" -j "$1" -N "$2" "$restored" 2>/dev/null | tr -d ' '
+}
+
+# Whether both files have the same $2 bytes at offset $1.
+is_equal() {
+    cmp -s -i "$1" -n "$2" "$own" "$restored"
+}
+
+# Whether both files have a page of the same timeline and address at offset $1. A recycled file has earlier addresses.
+both_have_page() {
+    is_equal $(($1 + 4)) 12
+}
+
+refuse() {
+    echo "pgwatchdog: ignoring the archived file \"$name\", because $1" >&2
+    rm -f "$restored"
+    exit 1
+}
+
+# History files do not change.
+[ ${#name} = 24 ] && [ -f "$own" ] && [ -f "$restored" ] || exit 0
+size=$(wc -c <"$own")
+# PostgreSQL itself rejects a file of the wrong size.
+[ "$(wc -c <"$restored")" = "$size" ] || exit 0
+number=${name#????????}
+start=$(((0x${number%????????} << 32) + 0x${number#????????} * size))
+page=$(integer_at 36 4)
+[ "$(integer_at 8 8)" = "$start" ] && [ "$page" -gt 0 ] || refuse "it contains no WAL"
+both_have_page 0 || exit 0
+
+difference=$(cmp "$own" "$restored" | sed -n 's/.*differ: [a-z]* \([0-9]*\),.*/\1/p')
+[ -n "$difference" ] || exit 0
+offset=$((difference - 1))
+
+# The archive may repair a damaged page. If the next full page differs too, two servers have used the same timeline ID.
+next=$(((offset / page + 1) * page))
+if [ $((next + page)) -lt "$size" ] && both_have_page "$next" && both_have_page $((next + page)) &&
+    ! is_equal "$next" "$page"; then
+    refuse "it contains other WAL than this standby's file"
+fi
+
+# A finished segment ends with a written page or, after a WAL switch, with zeros. So does an unfinished one of pg_receivewal.
+case $(integer_at $((size - page + 8)) 8) in
+    "$((start + size - page))") ;;
+    0) ! cmp -s -i "$offset:0" -n $((size - offset)) "$restored" /dev/zero || refuse "this standby's file has at least as much WAL" ;;
+    *) refuse "it is a copy of an unfinished segment" ;;
+esac

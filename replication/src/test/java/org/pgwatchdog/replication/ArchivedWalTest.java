@@ -1,0 +1,156 @@
+package org.pgwatchdog.replication;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
+import org.pgwatchdog.database.ConfigurationFiles;
+import org.pgwatchdog.replication.rules.Details;
+
+/// The archive delivers a segment that is shorter than a standby's own, or that continues beyond the switch point.
+@Execution(ExecutionMode.CONCURRENT)
+@Tag("slow")
+@Tag("ci")
+final class ArchivedWalTest {
+    private static final String WITH_PARTIAL = "cp ../archive/%f %p || cp ../archive/%f.partial %p";
+
+    /// The standbys lose their connection first, and are then started again before any node acts, as after a power failure.
+    @Test
+    void anUnfinishedSegmentDoesNotReplaceConfirmedCommits() throws Exception {
+        try (Faults faults =
+                Faults.inSynchronousCluster("restore_command = '" + WITH_PARTIAL + "'")) {
+            Trio trio = faults.trio();
+            commitBeyondTheArchive(faults);
+            faults.lose(0);
+            trio.until(
+                    "the refusal",
+                    () -> faults.serverLogs().contains("ignoring the archived file"));
+            for (int id : List.of(1, 2)) {
+                trio.stop(id, "immediate");
+                trio.start(id);
+            }
+
+            faults.failOver(1, "1,2");
+
+            trio.paused = false;
+            trio.awaitFollowing(2);
+            trio.until(
+                    "the primary's own setting",
+                    () ->
+                            trio.sql(1, "SHOW restore_command").equals(WITH_PARTIAL)
+                                    || trio.report(1).server().version() < 14);
+            assertThat(trio.data(1).resolve("postgresql.auto.conf"))
+                    .content()
+                    .doesNotContain("restore_command");
+            faults.assertNoPanic();
+        }
+    }
+
+    /// It gets its archive back just before the promotion, which reads the last record again.
+    @Test
+    @Tag("night")
+    void aFormerPrimaryIsPromotedAgainWithItsOwnSegment() throws Exception {
+        try (Faults faults =
+                Faults.inSynchronousCluster("restore_command = '" + WITH_PARTIAL + "'")) {
+            Trio trio = faults.trio();
+            commitBeyondTheArchive(faults);
+            faults.lose(1);
+            faults.lose(2);
+            trio.stop(0, "immediate");
+            trio.server(0).start(true);
+            trio.primary = -1;
+
+            faults.failOver(0, "1,2");
+            faults.assertNoPanic();
+        }
+    }
+
+    /// pg_receivewal fills the rest of its segment with zeros.
+    private static void commitBeyondTheArchive(Faults faults) throws Exception {
+        Trio trio = faults.trio();
+        for (int id : List.of(1, 2)) {
+            awaitCommand(trio, id, "pgwatchdog");
+        }
+        trio.paused = true;
+        trio.sh("echo local replication all trust >>d0/pg_hba.conf; pg_ctl -D d0 reload");
+        trio.sh(
+                "pg_receivewal -h \"$PWD\" -p %d -D archive --synchronous >/dev/null 2>&1 & echo $! >receiver"
+                        .formatted(trio.plan().member(0).port()));
+        trio.until(
+                "the archive",
+                () ->
+                        trio.sql(
+                                        0,
+                                        "SELECT flush_lsn = pg_current_wal_flush_lsn() FROM pg_stat_replication WHERE application_name = 'pg_receivewal'")
+                                .equals("t"));
+        trio.sh("kill -KILL $(cat receiver); ls archive/*.partial");
+        trio.sql(0, "INSERT INTO written VALUES (2)");
+        faults.awaitReceipt(1, 2);
+    }
+
+    @Test
+    void theCheckFollowsTheOperatorsSetting() throws Exception {
+        try (Trio trio = new Trio().form()) {
+            assertThat(trio.sql(1, "SHOW restore_command")).isEmpty();
+            trio.sh(
+                    "echo \"restore_command = 'echo ''first é'' >../fetched; false # %f'\" >>d1/postgresql.conf; pg_ctl -D d1 reload");
+            awaitCommand(trio, 1, "pgwatchdog");
+            trio.sh("sed -i s/first/second/ d1/postgresql.conf; pg_ctl -D d1 reload");
+            awaitCommand(trio, 1, "second");
+            trio.sh("rm -f fetched");
+            new Faults(trio).signal("TERM", 1, "walreceiver");
+            trio.until(
+                    "the operator's command", () -> trio.sh("cat fetched || :").equals("second é"));
+
+            trio.sql(
+                    1, "ALTER SYSTEM SET restore_command = 'false third'; SELECT pg_reload_conf()");
+            awaitCommand(trio, 1, "third' &&");
+            assertThat(new ConfigurationFiles(trio.server(1)).parameters())
+                    .containsEntry("restore_command", "false third");
+
+            trio.sh("sed -i /^restore_command/d d1/postgresql.conf");
+            trio.sql(1, "ALTER SYSTEM RESET restore_command; SELECT pg_reload_conf()");
+            trio.until("no command", () -> trio.sql(1, "SHOW restore_command").isEmpty());
+        }
+    }
+
+    private static void awaitCommand(Trio trio, int id, String part) {
+        trio.until(
+                part + " in the restore_command of backend " + id,
+                () -> trio.sql(id, "SHOW restore_command").contains(part));
+    }
+
+    @Test
+    void aSegmentThatIsArchivedAfterTheFailoverDoesNotDivertALaggingStandby() throws Exception {
+        try (Faults faults =
+                Faults.inSynchronousCluster("restore_command = 'cp ../archive/%f %p'")) {
+            Trio trio = faults.trio();
+            trio.paused = true;
+            faults.pauseReplay(2);
+            faults.writeWal(0, 1);
+            trio.sql(0, "SELECT pg_switch_wal(); INSERT INTO written VALUES (2)");
+            faults.awaitReceipt(1, 2);
+            trio.cutOff(1);
+            trio.cutOff(2);
+            String segment =
+                    trio.sql(
+                            0,
+                            "SET synchronous_commit = local; INSERT INTO written VALUES (-1); SELECT pg_walfile_name(pg_switch_wal())");
+            faults.lose(0);
+            faults.failOver(1, "1,2");
+            trio.sh("cp d0/pg_wal/%s d1/pg_wal/*.history archive".formatted(segment));
+            trio.paused = false;
+            trio.until("the new source", () -> trio.report(2).receiver().source() == 1);
+
+            trio.sql(2, "SELECT pg_wal_replay_resume()");
+
+            trio.awaitFollowing(2);
+            trio.until("the archive", () -> trio.report(2).has(Details.Flag.USES_ARCHIVE));
+            assertThat(trio.rows(2)).as(Trio.ROWS).isEqualTo("1,2");
+            assertThat(trio.events).noneMatch(one -> one.contains("rewinding"));
+        }
+    }
+}
