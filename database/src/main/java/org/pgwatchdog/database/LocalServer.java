@@ -335,6 +335,7 @@ public final class LocalServer implements ServerControl {
     }
 
     /// The value that its next start would give this parameter, in the parameter's base unit.
+    @Override
     public String configuredValue(String parameter) throws IOException {
         return new ServerSettings(data).value(parameter);
     }
@@ -541,6 +542,12 @@ public final class LocalServer implements ServerControl {
                     processes.killChildren(running);
                     processes.kill(running);
                 });
+    }
+
+    /// Whether it has a WAL receiver, by the titles of its processes.
+    @Override
+    public boolean hasWalReceiver() throws IOException {
+        return data.postmaster().filter(WalReceivers::exists).isPresent();
     }
 
     /// Terminates its WAL receiver, if it has one, and waits briefly for that process to exit.

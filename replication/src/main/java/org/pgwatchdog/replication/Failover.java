@@ -20,6 +20,7 @@ import org.pgwatchdog.replication.epoch.Choice;
 import org.pgwatchdog.replication.epoch.Epoch;
 import org.pgwatchdog.replication.epoch.FullRecord;
 import org.pgwatchdog.replication.epoch.Terms;
+import org.pgwatchdog.replication.report.Outage;
 import org.pgwatchdog.replication.report.ReplayTime;
 import org.pgwatchdog.replication.report.WalEnd;
 import org.pgwatchdog.replication.rules.ClusterRecord;
@@ -41,6 +42,7 @@ final class Failover {
     private static final Duration CATCH_UP = Duration.ofSeconds(10);
 
     /// The part of that attempt after which the source is asked whether it still has the WAL, if none has arrived.
+    /// An attempt to fetch WAL that is not required ends then.
     private static final Duration WAL_PATIENCE = Duration.ofSeconds(2);
 
     /// How long the leader waits for the reply of a node that answers no beacon.
@@ -375,8 +377,8 @@ final class Failover {
                 reports.values().stream()
                         .filter(one ->
                                 one.backend() != successor
-                                        && one.has(Details.Flag.USES_ARCHIVE)
-                                        && one.receiver().isCutOff())
+                                        && Outage.isCutOffStandby(one)
+                                        && (one.has(Details.Flag.USES_ARCHIVE) || !one.answers()))
                         .map(Report::backend)
                         .toList();
         ClusterServers.awaitAll(
@@ -530,7 +532,7 @@ final class Failover {
 
     private Report awaitCatchUp(Report before, Report source) {
         int backend = before.backend();
-        var time = new TimeLimit(CATCH_UP);
+        var time = new TimeLimit(succession.isCatchUpOptional() ? WAL_PATIENCE : CATCH_UP);
         Report now = before;
         Report earlier;
         do {
@@ -616,7 +618,7 @@ final class Failover {
         confirm(chosen);
         List<Integer> followers =
                 reports.values().stream()
-                        .filter(one -> one.is(Report.State.STANDBY) && one.receiver().isCutOff())
+                        .filter(Outage::isCutOffStandby)
                         .filter(one ->
                                 WalEnd.hasRecordsOf(chosen, one)
                                         && !record.base().forked().contains(one.backend()))

@@ -20,6 +20,7 @@ import org.pgwatchdog.replication.observation.ReplayMonitor;
 import org.pgwatchdog.replication.observation.StatusCollector;
 import org.pgwatchdog.replication.report.Measurements;
 import org.pgwatchdog.replication.report.ReplayTime;
+import org.pgwatchdog.replication.report.WalEnd;
 import org.pgwatchdog.replication.rules.Details.Flag;
 import org.pgwatchdog.replication.rules.LogicalSlots;
 import org.pgwatchdog.replication.rules.Report;
@@ -44,7 +45,7 @@ final class ManagedServer implements AutoCloseable {
     private static final Duration CUT_OFF = Duration.ofSeconds(3);
 
     /// From this version on PostgreSQL takes up a new `primary_conninfo` without a restart.
-    private static final int RELOADS = 13;
+    static final int RELOADS = 13;
 
     /// From this version on it takes up a new `restore_command` without a restart.
     private static final int RELOADS_RESTORE_COMMAND = 14;
@@ -62,6 +63,7 @@ final class ManagedServer implements AutoCloseable {
     private final PromotionNote promotion;
     private final ReplayMonitor replay;
     private final WalReceiverProcess receiver;
+    private final SilentStandby silent;
     private final LastAnswer lastAnswer = new LastAnswer(Scheduler::now);
 
     private final ReentrantLock changing = new ReentrantLock();
@@ -97,6 +99,7 @@ final class ManagedServer implements AutoCloseable {
         this.replay = new ReplayMonitor(installed());
         this.promotion = new PromotionNote(local);
         this.receiver = new WalReceiverProcess(session, local);
+        this.silent = new SilentStandby(local);
     }
 
     ReplicationPlan.Member member() {
@@ -183,6 +186,10 @@ final class ManagedServer implements AutoCloseable {
         return promotion;
     }
 
+    SilentStandby silent() {
+        return silent;
+    }
+
     Promoter promoter() {
         return promoter;
     }
@@ -208,7 +215,9 @@ final class ManagedServer implements AutoCloseable {
                 || local.filter(it -> it.hasPendingRewind() || it.hasPendingCopy()).isPresent()) {
             return Report.of(member.backend(), Report.State.REPAIRING);
         }
-        Report report = promotion.addTo(promoter.observe(examination::report));
+        boolean disconnected = silent.isDisconnected();
+        Report report =
+                silent.addTo(promotion.addTo(promoter.observe(examination::report)), disconnected);
         lastReport = report;
         lastAnswer.note(report);
         if (report.answers()) {
@@ -280,8 +289,7 @@ final class ManagedServer implements AutoCloseable {
                 case DEMOTE -> change(this::demote);
                 case CUT_OFF ->
                         change(terms.withoutArchive() ? this::suspendArchive : this::cutOff);
-                case CATCH_UP ->
-                        changeAfter(lastCheck, () -> receiveFrom(upstream(order.other(), "")));
+                case CATCH_UP -> changeAfter(lastCheck, () -> catchUpWith(order.other()));
                 case FOLLOW -> changeAfter(lastCheck, () -> followSuccessor(order.other()));
                 case PROMOTE ->
                         change(() -> {
@@ -342,6 +350,7 @@ final class ManagedServer implements AutoCloseable {
     /// Makes a change during which its files say nothing.
     void repair(Change change) throws StepFailure, IOException, SessionException {
         repairing = true;
+        silent.forget();
         try {
             change.make();
             promotion.clear();
@@ -419,7 +428,18 @@ final class ManagedServer implements AutoCloseable {
 
     /// Leaves a standby without a source and without a WAL receiver.
     void cutOff() throws StepFailure, IOException, SessionException {
-        Report before = session.freshReport();
+        Report before;
+        try {
+            before = session.freshReport();
+        } catch (SessionException e) {
+            if (!silent.cutOff()) {
+                throw e;
+            }
+            // A report from the last moments does not show it yet, and would have the server
+            // reconnected.
+            failoverOrders.incrementAndGet();
+            return;
+        }
         if (!before.is(Report.State.STANDBY)) {
             return;
         }
@@ -475,6 +495,17 @@ final class ManagedServer implements AutoCloseable {
         boolean _ = Polling.until(CUT_OFF, () -> !session.hasWalReceiver());
     }
 
+    /// The WAL receiver starts only after all WAL has been replayed.
+    private void catchUpWith(int source) throws StepFailure, IOException, SessionException {
+        Report before = report();
+        if (before.is(Report.State.STANDBY) && ReplayTime.backlog(before) > 0) {
+            boolean _ =
+                    promoter.releaseReplay(
+                            before, () -> session.hasReplayed(WalEnd.of(before).offset()));
+        }
+        receiveFrom(upstream(source, ""));
+    }
+
     /// With synchronous replication the new primary commits nothing until a standby streams, and the WAL receiver starts only
     /// after all WAL has been replayed.
     private void followSuccessor(int primary) throws StepFailure, IOException, SessionException {
@@ -505,6 +536,7 @@ final class ManagedServer implements AutoCloseable {
                         : session.report().server().version();
         boolean released = isIsolated() && !upstream.conninfo().isEmpty();
         if (!upstream.conninfo().isEmpty()) {
+            silent.forget();
             promotion.clear();
         }
         boolean changed = write(upstream);

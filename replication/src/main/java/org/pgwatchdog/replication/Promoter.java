@@ -129,7 +129,7 @@ final class Promoter {
             throws StepFailure, IOException, SessionException {
         Report before = database.report();
         if (Outage.startsWithoutSource(before) && !before.has(Flag.RECOVERY_TARGET)) {
-            promoteWithoutSql(before, terms, lastCheck);
+            promoteWithoutSql(before, highestTimeline, terms, lastCheck);
         } else if (isPromoting() || session.isPrimary()) {
             // A promotion that something else has begun must be verified like any other.
             lastCheck.make();
@@ -144,30 +144,17 @@ final class Promoter {
                 }
             }
             lastCheck.make();
-            if (database.local().isPresent()) {
+            if (database.local().isPresent()
+                    && highestTimeline > before.timeline()
+                    && session.setting("archive_mode").equals("off")) {
                 reserveTimelines(before.timeline(), highestTimeline);
             }
             promotingSince = Scheduler.now();
             promoting = true;
-            try {
-                // Before the first checkpoint as a primary, which removes the log that the old one
-                // needs after its rewind.
-                List<Integer> others =
-                        roster.plan().backends().stream().filter(id -> id != backend).toList();
-                database.slots().create(others.stream().map(Slots::of).toList());
-                new FailoverSlots(database)
-                        .waitFor(
-                                before,
-                                others.stream()
-                                        .filter(roster.limits()::isEligible)
-                                        .map(Slots::of)
-                                        .collect(Collectors.joining(", ")));
-            } catch (SessionException | IOException e) {
-                LOG.warn(
-                        "backend {} is being promoted without replication slots: {}",
-                        backend,
-                        e.getMessage());
-            }
+            // Before the first checkpoint as a primary, which removes the WAL that the old one
+            // needs after its rewind.
+            createSlots(before);
+
             try {
                 session.promote();
             } catch (SessionException e) {
@@ -180,17 +167,53 @@ final class Promoter {
         }
         promoting = false;
         archiveHangs = false;
+        if (before.is(Report.State.STARTING)) {
+            createSlots(database.report());
+        }
     }
 
-    /// A former primary that accepts no connections has all WAL that there is, so it needs no preparation.
-    private void promoteWithoutSql(Report before, Terms terms, ManagedServer.Change lastCheck)
+    private void createSlots(Report own) throws StepFailure {
+        try {
+            List<Integer> others =
+                    roster.plan().backends().stream().filter(id -> id != backend).toList();
+            database.slots().create(others.stream().map(Slots::of).toList());
+            new FailoverSlots(database)
+                    .waitFor(
+                            own,
+                            others.stream()
+                                    .filter(roster.limits()::isEligible)
+                                    .map(Slots::of)
+                                    .collect(Collectors.joining(", ")));
+        } catch (SessionException | IOException e) {
+            LOG.warn(
+                    "backend {} is being promoted without replication slots: {}",
+                    backend,
+                    e.getMessage());
+        }
+    }
+
+    /// Replay cannot be paused or blocked on a server that accepts no connections, so it is enough to read its WAL.
+    private void promoteWithoutSql(
+            Report before, int highestTimeline, Terms terms, ManagedServer.Change lastCheck)
             throws StepFailure, IOException, SessionException {
         if (!database.server().acceptsPromotion()) {
             throw StepFailure.of("backend " + backend + " is still in crash recovery");
         }
         requireAsChosen(before, terms);
-        requireIntactWal(before, replayGoal(before, terms));
+        try {
+            requireIntactWal(before, replayGoal(before, terms));
+        } catch (StepFailure e) {
+            database.silent().noteDamage();
+            throw e;
+        }
+        if (before.has(Flag.DISCONNECTED)) {
+            new TimelineSwitch(database).preparePromotionWithoutSql(before);
+        }
         lastCheck.make();
+        if (highestTimeline > before.timeline()
+                && database.server().configuredValue("archive_mode").equals("off")) {
+            reserveTimelines(before.timeline(), highestTimeline);
+        }
         promotingSince = Scheduler.now();
         promoting = true;
         database.server().restoreArchiveAccess();
@@ -234,35 +257,42 @@ final class Promoter {
 
     private void finishReplay(Report before, long goal)
             throws StepFailure, IOException, SessionException {
-        // Resuming a replay that has paused at a recovery target would promote the server there.
-        if (before.has(Flag.NEEDS_RESTART) || before.has(Flag.RECOVERY_TARGET)) {
-            database.restart(before);
-        } else if (before.has(Flag.REPLAY_PAUSED)) {
-            session.resumeReplay();
-        }
         boolean delayed = before.has(Flag.DELAYED);
         Waits.Condition<SessionException> isReady =
                 () -> session.hasReplayed(goal) || (delayed && session.delaysReplay());
-        if (!Polling.until(QUERY_GRACE, isReady)) {
-            session.terminateQueries();
-            if (!Polling.until(REPLAY, isReady)) {
-                throw StepFailure.of("backend " + backend + " is still replaying its WAL");
-            }
+        if (!releaseReplay(before, isReady) && !Polling.until(REPLAY, isReady)) {
+            throw StepFailure.of("backend " + backend + " is still replaying its WAL");
         }
         if (delayed) {
             requireIntactWal(before, goal);
         }
     }
 
-    /// With an archive, PostgreSQL finds the numbers in use there, and a number that is missing in the archive would hide all
+    /// Removes what holds up the replay of the successor: a pause, low settings, a recovery target, and queries.
+    ///
+    /// @return whether it has become ready without terminating any query
+    boolean releaseReplay(Report before, Waits.Condition<SessionException> isReady)
+            throws StepFailure, IOException, SessionException {
+        // Resuming a replay that has paused at a recovery target would promote the server there.
+        if (before.has(Flag.NEEDS_RESTART) || before.has(Flag.RECOVERY_TARGET)) {
+            database.restart(before);
+        } else if (before.has(Flag.REPLAY_PAUSED)) {
+            session.resumeReplay();
+        }
+        boolean ready = Polling.until(QUERY_GRACE, isReady);
+        if (!ready) {
+            session.terminateQueries();
+        }
+        return ready;
+    }
+
+    /// Only for a server without an archive. With one, PostgreSQL finds the numbers in use there, and a number that is missing in the archive would hide all
     /// later timelines from a restore.
-    private void reserveTimelines(long own, long highest) throws StepFailure, SessionException {
-        if (highest > own && session.setting("archive_mode").equals("off")) {
-            try {
-                database.server().reserveTimelines(own, highest);
-            } catch (IOException e) {
-                LOG.warn("backend {} may reuse a timeline ID: {}", backend, e.toString());
-            }
+    private void reserveTimelines(long own, long highest) throws StepFailure {
+        try {
+            database.server().reserveTimelines(own, highest);
+        } catch (IOException e) {
+            LOG.warn("backend {} may reuse a timeline ID: {}", backend, e.toString());
         }
     }
 }

@@ -9,6 +9,7 @@ import org.pgwatchdog.database.WalPosition;
 import org.pgwatchdog.database.control.ServerControl;
 import org.pgwatchdog.database.timeline.TimelineFiles;
 import org.pgwatchdog.replication.report.ReplayTime;
+import org.pgwatchdog.replication.report.WalEnd;
 import org.pgwatchdog.replication.rules.Report;
 import org.pgwatchdog.replication.rules.Trouble;
 import org.pgwatchdog.replication.step.StepFailure;
@@ -86,6 +87,23 @@ final class TimelineSwitch {
         }
     }
 
+    /// The same for a standby that accepts no connections. Its recovery target is unknown, so it loses the timelines that it cannot reach.
+    void preparePromotionWithoutSql(Report before) throws StepFailure, IOException {
+        WalPosition end = WalEnd.of(before);
+        SortedMap<Long, List<WalPosition>> later = files().continuing(end);
+        if (later.values().stream()
+                .anyMatch(history -> history.getLast().offset() > end.offset())) {
+            files().restartWithout(later);
+            throw StepFailure.of(
+                    "backend %d was restarted, because it cannot reach timeline %d"
+                            .formatted(before.backend(), later.lastKey()));
+        }
+        completeFirstSegments();
+        for (Map.Entry<Long, List<WalPosition>> timeline : later.entrySet()) {
+            files().createFirstSegment(timeline.getKey(), timeline.getValue());
+        }
+    }
+
     /// Restarts a standby without the split record at which the primary's timeline has branched off, and points it at that primary. Its
     /// startup process would otherwise go on waiting for the rest of the record.
     ///
@@ -98,6 +116,7 @@ final class TimelineSwitch {
         }
         boolean removed = files().stopAndTruncate(switchPoint);
         if (removed) {
+            database.silent().forget();
             database.promotion().clear();
             boolean _ = server.receiveFrom(upstream);
             // The archive may have the same part of the record.

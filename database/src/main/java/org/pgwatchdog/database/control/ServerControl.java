@@ -37,6 +37,10 @@ public interface ServerControl {
 
     boolean waitsForQuery() throws IOException;
 
+    boolean hasWalReceiver() throws IOException;
+
+    String configuredValue(String parameter) throws IOException;
+
     // Processes
 
     void start(boolean mayResume) throws IOException;

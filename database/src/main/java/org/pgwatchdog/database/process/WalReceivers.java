@@ -25,6 +25,10 @@ public final class WalReceivers {
 
     private WalReceivers() {}
 
+    public static boolean exists(Postmaster standby) {
+        return of(standby).findAny().isPresent();
+    }
+
     /// Signals the receiver once, after which it accepts no more WAL. Returns false if the standby has no receiver.
     public static boolean end(Postmaster standby) {
         return of(standby).anyMatch(ProcessHandle::destroy);

@@ -82,6 +82,24 @@ record SimServerControl(SimDaemon daemon, SimPostgres server) implements ServerC
     }
 
     @Override
+    public boolean hasWalReceiver() {
+        return server.streams();
+    }
+
+    @Override
+    public String configuredValue(String parameter) throws IOException {
+        daemon.spend(5, 30);
+        if (server.isMisconfigured()) {
+            throw new IOException("the configuration has an error");
+        }
+        return switch (parameter) {
+            case "archive_mode" -> daemon.world.plan.archive() ? "on" : "off";
+            case "primary_conninfo" -> server.source < 0 ? "" : "host=" + server.source;
+            default -> throw new IllegalArgumentException(parameter + " is not simulated");
+        };
+    }
+
+    @Override
     public void start(boolean mayResume) throws IOException {
         daemon.spend(20, 200);
         if (runs()) {

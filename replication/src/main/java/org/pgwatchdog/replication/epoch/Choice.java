@@ -6,6 +6,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.pgwatchdog.database.WalPosition;
+import org.pgwatchdog.replication.report.Outage;
 import org.pgwatchdog.replication.report.WalEnd;
 import org.pgwatchdog.replication.rules.ClusterRecord;
 import org.pgwatchdog.replication.rules.Details.Flag;
@@ -139,7 +140,7 @@ public record Choice(
     private List<Report> compared() {
         return reports.stream()
                 .filter(one -> before.base().standbys().contains(one.backend()))
-                .filter(one -> isCutOff(one) && WalEnd.hasRecordsOf(successor, one))
+                .filter(one -> Outage.isCutOffStandby(one) && WalEnd.hasRecordsOf(successor, one))
                 .filter(one -> before.promotions().abandonedFrom(one).isEmpty())
                 .toList();
     }
@@ -154,7 +155,7 @@ public record Choice(
         boolean wasPrimary =
                 one.backend() == record.primary()
                         || (record.replaced().contains(one.backend()) && !mayHaveFollowed);
-        return isCutOff(one)
+        return Outage.isCutOffStandby(one)
                 || one.has(Flag.ISOLATED)
                 || one.backend() == successor.backend()
                 || (wasPrimary && !before.promotions().redirected().contains(one.backend()));
@@ -165,9 +166,5 @@ public record Choice(
             case STANDBY, STARTING, CRASHED_STANDBY, EMPTY, DAMAGED, REPAIRING -> true;
             case PRIMARY, PROMOTING, STOPPED, CRASHED_PRIMARY, AWAITS_COPY, UNKNOWN -> false;
         };
-    }
-
-    private static boolean isCutOff(Report one) {
-        return one.is(Report.State.STANDBY) && one.receiver().isCutOff();
     }
 }

@@ -1,8 +1,10 @@
 package org.pgwatchdog.replication.report;
 
+import org.pgwatchdog.replication.rules.Details;
 import org.pgwatchdog.replication.rules.Report;
+import org.pgwatchdog.replication.rules.Trouble;
 
-/// Decides from its report whether the cluster's primary can return to service by itself.
+/// Decides from its report whether a server that is out of service can return by itself, and whether it still receives WAL.
 public final class Outage {
     /// A server whose recovery has been idle for this long has probably reached the end of its WAL. If not, its promotion waits for the rest.
     private static final long IDLE_MILLIS = 5000;
@@ -31,6 +33,25 @@ public final class Outage {
 
     /// Whether this starting server receives no WAL.
     public static boolean startsWithoutSource(Report server) {
-        return server.is(Report.State.STARTING) && OwnPromotion.hasHadNoSource(server);
+        return server.is(Report.State.STARTING)
+                && (OwnPromotion.hasHadNoSource(server) || server.has(Details.Flag.DISCONNECTED));
+    }
+
+    /// Whether this server may be a standby that confirms commits although it accepts no connections, and its node can read its WAL.
+    public static boolean mayStreamWithoutSql(Report server) {
+        boolean refuses =
+                server.is(Report.State.STARTING)
+                        || (server.is(Report.State.UNKNOWN)
+                                && server.trouble().code() == Trouble.Code.NO_ANSWER);
+        return refuses
+                && WalEnd.isVerified(server)
+                && !server.has(Details.Flag.DISCONNECTED)
+                && !OwnPromotion.hasHadNoSource(server);
+    }
+
+    /// Whether this standby has no source and no WAL receiver, according to SQL or to its node.
+    public static boolean isCutOffStandby(Report server) {
+        return (server.is(Report.State.STANDBY) && server.receiver().isCutOff())
+                || server.has(Details.Flag.DISCONNECTED);
     }
 }

@@ -1,6 +1,7 @@
 package org.pgwatchdog.replication.rules;
 
 import java.time.Duration;
+import org.pgwatchdog.replication.report.Outage;
 import org.pgwatchdog.replication.rules.Report.Receiver;
 import org.pgwatchdog.replication.rules.Report.State;
 
@@ -33,7 +34,7 @@ final class CutOff {
     /// @param primary the cluster's primary
     /// @param report its report; may be unknown
     void note(Duration now, Report own, int primary, Report report) {
-        if (own.is(State.STANDBY)) {
+        if (own.is(State.STANDBY) || own.has(Details.Flag.DISCONNECTED)) {
             int next = own.receiver().source();
             boolean left = source == primary || (next == Receiver.NOBODY && !rejoins);
             if (next != source && next != primary && primary >= 0 && left) {
@@ -53,6 +54,9 @@ final class CutOff {
         } else if (rejoins && (own.is(State.STOPPED) || own.is(State.CRASHED_STANDBY))) {
             // The operator may have restored a backup. Its empty primary_conninfo would look
             // as if a failover had stopped the WAL receiver.
+            source = Receiver.STRANGER;
+        } else if (source == Receiver.NOBODY && Outage.mayStreamWithoutSql(own)) {
+            // It may have got a source again, which only SQL would show.
             source = Receiver.STRANGER;
         }
         if (report.is(State.PRIMARY) && report.backend() == primary) {

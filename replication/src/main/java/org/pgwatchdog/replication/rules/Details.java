@@ -100,7 +100,9 @@ public record Details(
         /// Its node has not answered, so this report is from SQL, through which no order with an epoch reaches it.
         NODE_UNREACHABLE,
         /// Its WAL ends in an incomplete record that continues in a later segment, from which it would begin to stream.
-        SPLIT_RECORD
+        SPLIT_RECORD,
+        /// This standby accepts no connections, and its node has stopped its WAL receiver through its files. Its position is final.
+        DISCONNECTED
     }
 
     public Details {

@@ -176,6 +176,10 @@ public final class Rehearsal {
 
     private void cutOff(int backend) {
         Report before = report(backend);
+        if (!before.answers()) {
+            reports.put(backend, before.with(before.details().with(Flag.DISCONNECTED)));
+            return;
+        }
         // After a restart, a standby knows how much WAL it has only when it has replayed all of it.
         boolean stuck = before.receiver().activity() == Activity.BUSY && !Fitness.replays(before);
         boolean keepsSource =
@@ -191,7 +195,12 @@ public final class Rehearsal {
 
     private void catchUp(int backend, int source) {
         Report before = report(backend);
-        if (!Fitness.replays(before)) {
+        // A catch-up first resumes the replay, and terminates the queries that block it.
+        boolean isReleased =
+                before.has(Flag.REPLAY_BLOCKED)
+                        || before.has(Flag.REPLAY_PAUSED)
+                        || before.has(Flag.RECOVERY_TARGET);
+        if (!Fitness.replays(before) && !isReleased) {
             succession.catchUpFailed();
             return;
         }

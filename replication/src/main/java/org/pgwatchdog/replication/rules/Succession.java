@@ -35,8 +35,8 @@ import org.pgwatchdog.replication.rules.Report.State;
 /// to LSN 90. If they were compared while still streaming, B would be chosen. C could then receive WAL up to LSN 110
 /// and confirm a commit there, and the promotion of B would lose that commit.
 ///
-/// [Timelines] decides which server is ahead, [Fitness] which server may be promoted, and [DataLoss] what the promotion
-/// would lose.
+/// [Timelines] decides which server is ahead, [Fitness] which server may be promoted, [DataLoss] what the promotion
+/// would lose, and [RequiredWal] whose WAL it may leave behind.
 public final class Succession {
     /// How long a server that has more WAL than the standbys may take to start again.
     static final Duration PATIENCE = Duration.ofSeconds(10);
@@ -62,6 +62,7 @@ public final class Succession {
 
     private final Timelines timelines = new Timelines();
     private final Set<Integer> asked = new TreeSet<>();
+    private final Set<Integer> askedWithoutSql = new TreeSet<>();
 
     /// When each server was last told to shut down.
     private final Map<Integer, Duration> demoted = new TreeMap<>();
@@ -71,7 +72,14 @@ public final class Succession {
     private boolean unfenced;
     private IntPredicate besideLeader = _ -> false;
     private IntPredicate admitted = _ -> true;
-    private boolean catchUpFailed;
+
+    /// The standbys from which a catch-up has failed.
+    private final Set<Integer> failedSources = new TreeSet<>();
+
+    /// The source of the last [Step.CatchUp].
+    private int source = -1;
+
+    private boolean catchUpIsOptional;
     private boolean awaitsAttachment;
     private boolean maintenance;
 
@@ -169,7 +177,10 @@ public final class Succession {
     /// lacked the permission to attach another server instead.
     public void continueAfter(Succession earlier) {
         mayHavePromoted |= earlier.mayHavePromoted;
-        catchUpFailed = earlier.catchUpFailed && earlier.awaitsAttachment;
+        failedSources.clear();
+        if (earlier.awaitsAttachment) {
+            failedSources.addAll(earlier.failedSources);
+        }
     }
 
     /// Prefers the backends on the leader's host to standbys that are equal in all other respects, including the LSN.
@@ -185,6 +196,11 @@ public final class Succession {
     /// Whether a [Step.CatchUp] that has not finished in time is worth another attempt. It is if the standby has made progress,
     /// unless its source could become the primary sooner.
     public boolean shouldRepeatCatchUp(Report before, Report after, Report source) {
+        if (catchUpIsOptional) {
+            // The standby has to replay its own WAL in any case, and receives none before that.
+            return ReplayTime.hasAdvanced(before, after)
+                    && after.server().replayed() < WalEnd.reachable(before);
+        }
         boolean sourceIsSooner =
                 Fitness.replaysPromptly(source)
                         || !new ReplayRanking(List.of(after, source), source).isAmongFirst(after);
@@ -194,7 +210,12 @@ public final class Succession {
 
     /// Records that the last [Step.CatchUp] has failed.
     public void catchUpFailed() {
-        catchUpFailed = true;
+        failedSources.addAll(source < 0 ? names.keySet() : Set.of(source));
+    }
+
+    /// Whether the failover can do without the WAL of the last [Step.CatchUp], so that it is fetched only if that is quick.
+    public boolean isCatchUpOptional() {
+        return catchUpIsOptional;
     }
 
     /// Replaces the last report of the primary, because another node may have seen the primary more recently than this
@@ -254,10 +275,16 @@ public final class Succession {
     /// @param elapsed the time since the first call
     /// @param reports one report for each backend
     public Step next(Duration elapsed, ClusterView view, Collection<Report> reports) {
+        catchUpIsOptional = false;
         Step step = plan(elapsed, view, reports);
         obstacle = step instanceof Step.Wait ? obstacle : Obstacle.NONE;
         awaitsAttachment = step instanceof Step.Attach;
-        promotedAt = step instanceof Step.Promote ? elapsed : promotedAt;
+        if (step instanceof Step.Promote(int backend)) {
+            promoted = backend;
+            promotedAt = elapsed;
+        } else if (step instanceof Step.CatchUp(_, int from)) {
+            source = from;
+        }
         return step;
     }
 
@@ -499,41 +526,32 @@ public final class Succession {
             List<Report> all,
             List<Report> strays,
             List<Report> settled) {
-        if (catchUpFailed && record.isInUse() && !wish.forced()) {
-            // The lost primary may be unreachable for the other hosts. If the record shows that its
-            // additional WAL has no acknowledged commit, a standby is the better primary.
-            List<Report> others =
-                    settled.stream().filter(one -> one.backend() != wish.lost()).toList();
-            if (choose(elapsed, view, all, strays, others) instanceof Step.Promote promote) {
-                return promote;
-            }
-        }
-        List<Report> needed = settled.stream().filter(one -> !isSlowAndDispensable(one)).toList();
-        if (needed.size() < settled.size()) {
-            Step without = choose(elapsed, view, all, strays, needed);
-            if (without instanceof Step.Promote || without instanceof Step.CatchUp) {
-                return without;
-            }
-        }
-        Step step = choose(elapsed, view, all, strays, settled);
+        Step step = withRequiredWal(elapsed, view, all, strays, settled);
         if (step.equals(new Step.Attach(wish.lost())) && elapsed.compareTo(PATIENCE) < 0) {
             return unreadyStandby(view, all, settled).orElse(step);
         }
-        if (!(step instanceof Step.Wait) || elapsed.compareTo(PATIENCE) < 0) {
+        boolean forcesStarting =
+                all.stream()
+                        .anyMatch(one ->
+                                isForced(one) && one.is(State.STARTING) && !one.has(Flag.ISOLATED));
+        if (!(step instanceof Step.Wait) && !forcesStarting) {
             return step;
         }
-        // A former primary may never accept connections as a standby, for example after a crash
-        // with many open subtransactions. Its position is known from its files.
+        // A standby can stream and confirm commits without ever accepting connections, for example
+        // if it has started while a
+        // transaction with many subtransactions was open. It is disturbed only if the failover
+        // needs it.
+        List<Integer> connected =
+                all.stream().filter(Outage::mayStreamWithoutSql).map(Report::backend).toList();
+        if (askedWithoutSql.addAll(connected)) {
+            return new Step.CutOff(connected);
+        }
+        askedWithoutSql.clear();
         List<Report> starting =
-                all.stream()
-                        .filter(Outage::startsWithoutSource)
-                        .filter(one ->
-                                one.has(Flag.ISOLATED)
-                                        || promotions.epoch().awaitsVerificationOf(one.backend()))
-                        .toList();
+                all.stream().filter(one -> isPromotableWithoutSql(one, elapsed)).toList();
         return starting.isEmpty()
                 ? step
-                : choose(
+                : withRequiredWal(
                         elapsed,
                         view,
                         all,
@@ -541,13 +559,66 @@ public final class Succession {
                         Stream.concat(settled.stream(), starting.stream()).toList());
     }
 
-    /// Whether this restarted standby can pass its WAL on only after replaying it, and the record shows that it has confirmed no commit.
-    private boolean isSlowAndDispensable(Report one) {
-        return one.has(Flag.REPLAYS_FILES)
-                && record.isInUse()
-                && !wish.forced()
-                && one.backend() != record.primary()
-                && !record.standbys().contains(one.backend());
+    /// Most starting servers accept connections soon, and SQL shows more about them than their files do.
+    private boolean isPromotableWithoutSql(Report one, Duration elapsed) {
+        boolean hasWaited = elapsed.compareTo(PATIENCE) >= 0;
+        return Outage.startsWithoutSource(one)
+                && (one.has(Flag.DISCONNECTED)
+                        ? hasWaited || Outage.needsPromotion(one) || isForced(one)
+                        : hasWaited
+                                && (one.has(Flag.ISOLATED)
+                                        || promotions.epoch().awaitsVerificationOf(one.backend())));
+    }
+
+    /// Chooses among these standbys, or among fewer if the further WAL of the most advanced ones is neither required nor quick to get.
+    private Step withRequiredWal(
+            Duration elapsed,
+            ClusterView view,
+            List<Report> all,
+            List<Report> strays,
+            List<Report> standbys) {
+        Step step = choose(elapsed, view, all, strays, standbys);
+        List<Report> latest = onLatestTimeline(view, standbys);
+        List<Report> furthest = RequiredWal.furthest(latest);
+        boolean waits = step instanceof Step.Wait;
+        boolean isSlow = waits || furthest.stream().allMatch(one -> isSlowSource(one, step));
+        boolean onlySupplies =
+                step instanceof Step.CatchUp
+                        && furthest.stream()
+                                .noneMatch(one ->
+                                        one.backend() != wish.lost()
+                                                && view.isAttached(one.backend())
+                                                && isFit(one));
+        Optional<List<Report>> fewer =
+                requiredWal()
+                        .withoutFurthest(standbys, latest, all)
+                        .filter(_ -> !planned && (isSlow || onlySupplies));
+        if (fewer.isEmpty()) {
+            return step;
+        }
+        Step without = withRequiredWal(elapsed, view, all, strays, fewer.get());
+        boolean suffices =
+                without instanceof Step.Promote
+                        || without instanceof Step.CatchUp
+                        || (waits && without instanceof Step.Attach);
+        if (suffices && isSlow) {
+            return without;
+        }
+        catchUpIsOptional = suffices && keepsAllCommits;
+        // This also restores the loss and the obstacle of the first choice.
+        return choose(elapsed, view, all, strays, standbys);
+    }
+
+    /// A restarted standby passes its WAL on only after replaying it. A lost primary that cannot pass it on may be unreachable for clients too.
+    private boolean isSlowSource(Report one, Step step) {
+        boolean hasFailed =
+                failedSources.contains(one.backend())
+                        && (one.backend() == wish.lost() || !(step instanceof Step.Promote));
+        return hasFailed || one.has(Flag.REPLAYS_FILES) || one.is(State.STARTING);
+    }
+
+    private RequiredWal requiredWal() {
+        return new RequiredWal(record, wish, limits);
     }
 
     /// Waits for a standby that is not ready yet, because a short wait is better than returning to the lost primary.
@@ -684,6 +755,8 @@ public final class Succession {
                 latest.stream()
                         .max(
                                 BY_LSN.thenComparing(this::isFit)
+                                        .thenComparing(
+                                                one -> isForced(one) && one.has(Flag.DISCONNECTED))
                                         .thenComparing(one -> !WalEnd.isDamaged(one))
                                         .thenComparing(one -> one.is(State.STANDBY)))
                         .orElseThrow();
@@ -746,7 +819,8 @@ public final class Succession {
         Predicate<Report> isCompared =
                 one ->
                         standbys.contains(WalEnd.replayable(one))
-                                && (!WalEnd.isDamaged(one) || WalEnd.hasRecordsOf(furthest, one));
+                                ? !WalEnd.isDamaged(one) || WalEnd.hasRecordsOf(furthest, one)
+                                : one.has(Flag.DISCONNECTED) && WalEnd.hasRecordsOf(furthest, one);
         return Stream.concat(
                         all.stream()
                                 .filter(one -> !isCompared.test(one) && !isSuperseded.test(one)),
@@ -792,7 +866,9 @@ public final class Succession {
     /// @param latest the standbys on the timeline of the furthest one
     private Step successor(ClusterView view, List<Report> latest, Report furthest) {
         boolean canCatchUp =
-                !catchUpFailed && furthest.is(State.STANDBY) && !WalEnd.isDamaged(furthest);
+                !failedSources.contains(furthest.backend())
+                        && furthest.is(State.STANDBY)
+                        && !WalEnd.isDamaged(furthest);
         List<Report> candidates =
                 latest.stream()
                         .filter(one -> one.is(State.STANDBY) && one.backend() != wish.lost())
@@ -822,7 +898,6 @@ public final class Succession {
         if (givenUp || (!view.isAttached(id) && successor.is(State.STANDBY))) {
             return new Step.Attach(id);
         }
-        promoted = id;
         return new Step.Promote(id);
     }
 
@@ -895,7 +970,7 @@ public final class Succession {
     }
 
     private boolean isWorthWaitingFor(Report one, DataLoss loss) {
-        if (WalEnd.isDamaged(one) || (isSlowAndDispensable(one) && loss.isRecorded())) {
+        if (WalEnd.isDamaged(one) || (!planned && requiredWal().needsNoWaitFor(one, loss))) {
             return false;
         }
         if (one.backend() == wish.lost()
