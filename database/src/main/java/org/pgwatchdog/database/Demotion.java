@@ -20,6 +20,7 @@ import org.pgwatchdog.database.process.Processes;
 import org.pgwatchdog.database.process.Shutdown;
 import org.pgwatchdog.database.process.SuspendedServer;
 import org.pgwatchdog.database.programs.PostgresPrograms;
+import org.pgwatchdog.database.startup.KilledServer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -151,6 +152,7 @@ final class Demotion {
                 Timeouts.answer(overrides, DISK_MAX)
                         .orElse(managed ? StandbyStart.UNCHECKED_FORMER_PRIMARY : List.of());
         inTime(() -> new StartOverrides(data).add(lines));
+        new KilledServer(data).awaitRemoval();
         if (data.runs()) {
             return new Outcome.RunsAsStandby();
         }

@@ -44,6 +44,7 @@ import org.pgwatchdog.database.rebuild.RebuildOptions;
 import org.pgwatchdog.database.rebuild.ServerRebuild;
 import org.pgwatchdog.database.replacement.SwapJournal;
 import org.pgwatchdog.database.rewind.Rewind;
+import org.pgwatchdog.database.startup.KilledServer;
 import org.pgwatchdog.database.startup.ScratchDirectory;
 import org.pgwatchdog.database.timeline.TimelineFiles;
 import org.pgwatchdog.database.timeline.WalContents;
@@ -416,6 +417,7 @@ public final class LocalServer implements ServerControl {
 
     /// @return why it does not run
     private Optional<String> attemptStart() throws IOException {
+        new KilledServer(data).awaitRemoval();
         // The systemd unit would restart a server that has been started meanwhile.
         if (data.runs()) {
             return Optional.empty();

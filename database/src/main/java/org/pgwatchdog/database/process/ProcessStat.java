@@ -54,6 +54,16 @@ public final class ProcessStat {
         }
     }
 
+    /// Whether the process has exited, and is waiting for its parent to notice that.
+    public static boolean isZombie(long pid) {
+        try {
+            byte[] text = Files.readAllBytes(file(pid, "stat"));
+            return state(text, text.length) == 'Z';
+        } catch (IOException _) {
+            return false;
+        }
+    }
+
     /// The name is in parentheses, and may contain blanks and parentheses itself.
     private static int afterName(byte[] text, int length) {
         int index = length - 1;

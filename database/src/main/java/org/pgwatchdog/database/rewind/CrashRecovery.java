@@ -18,6 +18,7 @@ import org.pgwatchdog.database.programs.ControlData;
 import org.pgwatchdog.database.programs.DetachedProgram;
 import org.pgwatchdog.database.programs.PostgresPrograms;
 import org.pgwatchdog.database.programs.ServerSettings;
+import org.pgwatchdog.database.startup.KilledServer;
 import org.pgwatchdog.database.wal.WalFiles;
 
 /// Replays all WAL of a stopped server in single-user mode and ends it with a shutdown checkpoint. Blocks.
@@ -52,6 +53,7 @@ public record CrashRecovery(DataDirectory data, DetachedProgram program) {
 
     /// Does nothing if the server runs, or if it was shut down cleanly as a primary.
     public void complete() throws IOException {
+        new KilledServer(data).awaitRemoval();
         if (data.runs() || data.control().state() == SHUT_DOWN_AS_PRIMARY) {
             return;
         }
