@@ -175,17 +175,17 @@ final class HashedSession implements PgSession {
 
     private List<List<String>> rowsUntilReady() throws IOException {
         List<List<String>> rows = new ArrayList<>();
-        boolean first = true;
+        int results = 0;
         ServerError failure = null;
         while (true) {
             Message message = read();
             switch (message.type) {
                 case 'D' -> {
-                    if (first && rows.size() < SessionLimits.ROWS_MAX) {
+                    if (results == 1 && rows.size() < SessionLimits.ROWS_MAX) {
                         rows.add(row(message.body));
                     }
                 }
-                case 'C' -> first = false;
+                case 'T' -> results++;
                 case 'E' -> failure = error(message);
                 case 'Z' -> {
                     if (failure != null) {
@@ -194,7 +194,7 @@ final class HashedSession implements PgSession {
                     return rows;
                 }
                 default -> {
-                    // The row's description, notices, changed parameters.
+                    // The end of a statement, notices, changed parameters.
                 }
             }
         }

@@ -43,7 +43,11 @@ final class JdbcSession implements PgSession {
                 Statement statement = physical.createStatement()) {
             physical.setNetworkTimeout(Runnable::run, (int) limit.toMillis() + 1);
             try {
-                return statement.execute(query) ? rows(statement) : List.of();
+                boolean hasRows = statement.execute(query);
+                while (!hasRows && statement.getUpdateCount() >= 0) {
+                    hasRows = statement.getMoreResults();
+                }
+                return hasRows ? rows(statement) : List.of();
             } catch (SQLException e) {
                 throw cutoff.struck() ? late(limit) : SessionException.of(e);
             }

@@ -8,7 +8,7 @@ public sealed interface PgSession extends AutoCloseable permits JdbcSession, Has
     /// Sends one query. A `NULL` becomes an empty text.
     ///
     /// @param limit for the whole answer
-    /// @return the rows of the first result; empty if it has none
+    /// @return the rows of the first result; empty if it has none. A statement such as `SET` has no result
     /// @throws SessionException if the server answers with an error or not in time. The session can be used afterwards
     ///     only if [SessionException#isStatementError] is true
     List<List<String>> ask(String query, Duration limit) throws SessionException;

@@ -63,6 +63,11 @@ class LoginLineTest {
                 PgSession session = line.open();
                 assertThat(session.ask("SELECT 1, NULL, 'zwei' UNION SELECT 2, 'b', ''", LIMIT))
                         .containsExactly(List.of("1", "", "zwei"), List.of("2", "b", ""));
+                assertThat(
+                                session.ask(
+                                        "SET LOCAL lock_timeout = 7; SHOW lock_timeout; SELECT 2",
+                                        LIMIT))
+                        .containsExactly(List.of("7ms"));
                 assertThat(session.serverVersion()).isGreaterThan(90_000);
                 await().untilAsserted(() -> assertThat(server.sessions(NAME)).isEqualTo(1));
             }
