@@ -112,6 +112,7 @@ public final class StatusQueries {
         DELAYED("standby AND current_setting('recovery_min_apply_delay') <> '0'"),
         USES_ARCHIVE("standby AND current_setting('restore_command') <> ''"),
         COMMIT_SETTINGS(CommitSettings.FINGERPRINT),
+        SUBSCRIBES(Subscriptions.ANY_RUNS),
         CONFIRMING_STANDBYS(
                 "(SELECT count(*) FROM pg_stat_get_wal_senders() WHERE sync_state IN ('sync', 'quorum'))"),
         CHECKPOINTER_BUSY("standby AND " + CHECKPOINTER_IS_BUSY),
@@ -180,6 +181,7 @@ public final class StatusQueries {
     private final ServerTimelines timelines;
     private final ConfigurationCheck configuration;
     private final CommitSettings commits;
+    private final Subscriptions subscriptions;
 
     /// The start time and `synchronous_standby_names` with which the checkpointer of a standby was last seen waiting.
     private volatile String checkpointerHasSeen = "";
@@ -199,6 +201,7 @@ public final class StatusQueries {
         this.timelines = new ServerTimelines(sql);
         this.configuration = new ConfigurationCheck(sql);
         this.commits = new CommitSettings(sql);
+        this.subscriptions = new Subscriptions(sql);
     }
 
     /// A report in which nothing is from an earlier one.
@@ -222,6 +225,7 @@ public final class StatusQueries {
         long timeline = timeline(row);
         commits.update(Column.COMMIT_SETTINGS.of(row));
         boolean synchronous = !Column.SYNCHRONOUS_NAMES.of(row).isBlank();
+        subscriptions.update(!standby && synchronous, Column.SUBSCRIBES.isTrue(row));
         return new Report(
                 backend,
                 standby ? Report.State.STANDBY : Report.State.PRIMARY,
@@ -240,7 +244,11 @@ public final class StatusQueries {
                         Column.SYNCHRONOUS_NAMES.of(row),
                         slots(Column.SLOTS.of(row))),
                 Trouble.NONE,
-                commits.addTo(configuration.addTo(details(row, timeline)), !standby, synchronous));
+                subscriptions.addTo(
+                        commits.addTo(
+                                configuration.addTo(details(row, timeline)),
+                                !standby,
+                                synchronous)));
     }
 
     String lastReload() {
