@@ -142,7 +142,8 @@ final class JointScenariosTest extends ScenarioFixture {
         reveals(
                 Mutant.FAILS_OVER_WITHOUT_THE_BOUND,
                 () -> {
-                    stall(20_000, c);
+                    stall(FAILOVER, c);
+                    await(() -> !record().standbys().contains(c.id));
                     world.faults.powerOff(b);
                     a.synchronous.cloned = b.id;
                     world.checker.cloned(3 * FAILOVER);
@@ -287,6 +288,8 @@ final class JointScenariosTest extends ScenarioFixture {
                     run.passUntil(() ->
                             record().standbys().contains(a.id)
                                     && record().bound().isReachedBy(a.answer()));
+                    // The next WAL bound would show that the restarted standby has had more WAL.
+                    successor.host.killDaemon();
                     stall(2000, a);
                     run.passUntil(() -> successor.branch.acknowledged > a.end);
                     world.faults.powerOff(successor);
@@ -307,7 +310,11 @@ final class JointScenariosTest extends ScenarioFixture {
                     a.write(20);
                     world.databases.forEach(world.faults::powerOff);
                     a.promotesFrom = world.now() + FAILOVER;
+                    // The leader must outlast the daemon of A.
                     world.databases.forEach(world.faults::powerOn);
+                    a.host.killDaemon();
+                    run.passUntil(() -> world.cluster.leader().isPresent());
+                    a.host.startDaemon();
                     run.passUntil(a::isPromoting);
                     a.host.killDaemon();
                     run.pass(3000);
@@ -339,6 +346,7 @@ final class JointScenariosTest extends ScenarioFixture {
             twin.holdBack();
             twin.promotesFrom = world.now() + FAILOVER;
             twin.start(true);
+            run.passUntil(a::answers);
             twin.host.startDaemon();
             run.passUntil(twin::isPromoting);
             assertThat(twin.isolated).as("isolated").isFalse();
