@@ -167,7 +167,14 @@ final class Mutations {
                     List.of(
                             skipping("rules.SynchronousSet.noteCopy"),
                             before("SynchronousKeeper.changed", Mutations::expectAnyVersion));
-            case TRUSTS_THE_NAME_OF_A_WAL_SENDER -> List.of(skipping("rules.SenderCheck.answered"));
+            case TRUSTS_THE_NAME_OF_A_WAL_SENDER ->
+                    List.of(
+                            skipping("rules.SenderCheck.answered"),
+                            returning("rules.SenderCheck.isVouchedFor", true));
+            case LISTS_AN_UNVOUCHED_SENDER ->
+                    List.of(
+                            returning("rules.SenderCheck.isVouchedFor", true),
+                            returning("rules.Confirmations$Sender.replays", true));
             case DOES_NOT_WAIT_FOR_THE_CHECKPOINTER ->
                     List.of(returning("rules.Confirmations.checkpointerBusy", false));
             case DOES_NOT_WAIT_FOR_THE_WAL_SENDERS ->

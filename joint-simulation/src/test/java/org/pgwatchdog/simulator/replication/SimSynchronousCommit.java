@@ -20,6 +20,9 @@ final class SimSynchronousCommit {
     /// The standby whose name and replication slot a copy of it has taken; negative if none. The copy never lags.
     int cloned = -1;
 
+    /// Whether that copy replays WAL. Otherwise it stands for `pg_receivewal`.
+    boolean cloneReplays = true;
+
     /// The standby whose WAL sender processes no reload; negative if none.
     int blockedSender = -1;
 
@@ -130,7 +133,7 @@ final class SimSynchronousCommit {
                 true,
                 confirms[name],
                 wal.end * Branch.RECORD_BYTES,
-                wal.replayed * Branch.RECORD_BYTES,
+                name == cloned && !cloneReplays ? -1 : wal.replayed * Branch.RECORD_BYTES,
                 wal.id + " port " + wal.connections);
     }
 

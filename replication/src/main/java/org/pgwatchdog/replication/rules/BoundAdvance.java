@@ -29,7 +29,11 @@ final class BoundAdvance {
     }
 
     /// Returns the version to store; empty if there is nothing new. The record must match the primary's setting.
-    Optional<ClusterRecord> next(Duration now, ClusterRecord record, Confirmations own) {
+    ///
+    /// A sender raises the bound even if no backend has vouched for it. The commits that it confirms are acknowledged, so a
+    /// failover must not continue without them.
+    Optional<ClusterRecord> next(
+            Duration now, ClusterRecord record, Confirmations own, SenderCheck senders) {
         WalBound before = record.bound();
         // A primary that lacks acknowledged commits must not erase the evidence.
         if (now.compareTo(due) < 0 || !before.isReachedBy(own.wal().systemId(), own.lineage())) {
@@ -50,7 +54,7 @@ final class BoundAdvance {
                                 ends.isEmpty() ? 0 : Math.max(before.common(), ends.getFirst()));
         // A server can replay this timeline only if it has been rebuilt, or had never forked.
         Set<Integer> forked = new TreeSet<>(record.forked());
-        forked.removeIf(id -> own.recordEndOn(id) >= start);
+        forked.removeIf(id -> senders.isVouchedFor(id) && own.recordEndOn(id) >= start);
         if (after.equals(before) && forked.equals(record.forked())) {
             return Optional.empty();
         }

@@ -42,7 +42,8 @@ public record Confirmations(
     /// @param backend the backend with its `application_name`; negative if there is none
     /// @param confirms whether the sender counts itself as synchronous, which it decides when it processes a reload
     /// @param flushed the LSN up to which its standby has flushed the WAL
-    /// @param recordEnd an LSN up to `flushed` at which a WAL record ends; zero if none is known
+    /// @param recordEnd an LSN up to `flushed` at which a WAL record ends; zero if none is known, and negative if the
+    ///     client flushes WAL without replaying any, as `pg_receivewal` does
     /// @param client the address and port of its connection
     public record Sender(
             int backend,
@@ -54,6 +55,10 @@ public record Confirmations(
         /// A sender of which only the flush position is known.
         public Sender(int backend, boolean streaming, boolean confirms, long flushed) {
             this(backend, streaming, confirms, flushed, 0, "");
+        }
+
+        boolean replays() {
+            return recordEnd >= 0;
         }
     }
 
@@ -69,7 +74,11 @@ public record Confirmations(
 
     /// The end of a WAL record that this standby has flushed; zero unless it is streaming.
     long recordEndOn(int backend) {
-        return following(backend).mapToLong(Sender::recordEnd).max().orElse(0);
+        return following(backend)
+                .filter(Sender::replays)
+                .mapToLong(Sender::recordEnd)
+                .max()
+                .orElse(0);
     }
 
     /// A standby that is ahead of the primary reports the position of other WAL.

@@ -9,10 +9,12 @@ import java.util.stream.Collectors;
 import org.pgwatchdog.replication.rules.Confirmations.Sender;
 
 /// Checks that the WAL sender with a backend's name really streams to that backend. A base backup or a clone of a standby
-/// inherits its `application_name` and its replication slot, and PostgreSQL lets it confirm commits.
+/// inherits its `application_name` and its replication slot, and PostgreSQL lets it confirm commits. So does
+/// `pg_receivewal` or a subscriber with that name.
 ///
 /// Each position that a sender claims is compared with a later report from the backend's own node. An idle primary
-/// therefore causes no requests. A node that does not answer leaves the last verdict unchanged.
+/// therefore causes no requests. A node that does not answer leaves the last verdict unchanged. For a new connection,
+/// that means that it is neither foreign nor [vouched for][VouchedSenders].
 public final class SenderCheck {
     /// The claims for which a report has been requested.
     private final Map<Integer, Sender> asked = new TreeMap<>();
@@ -22,6 +24,7 @@ public final class SenderCheck {
 
     private final Map<Integer, Report> reports = new TreeMap<>();
     private final Map<Integer, Doubt> doubts = new TreeMap<>();
+    private final VouchedSenders vouched;
     private List<Sender> current = List.of();
     private List<Sender> foreign = List.of();
 
@@ -29,14 +32,18 @@ public final class SenderCheck {
     /// @param lacksWal whether the backend lacks WAL that was confirmed in its name; otherwise it merely does not stream
     private record Doubt(String client, boolean lacksWal) {}
 
-    SenderCheck() {}
+    SenderCheck(int primary, Confirmations first) {
+        this.vouched = new VouchedSenders(primary, first);
+    }
 
     /// Returns the backends whose reports are needed. The caller requests each one now, and passes it to [#answered].
     public List<Integer> reportsToRequest() {
         List<Integer> backends = new ArrayList<>();
         for (Sender sender : current) {
             boolean open =
-                    doubtOf(sender).isPresent() || !sender.equals(verified.get(sender.backend()));
+                    doubtOf(sender).isPresent()
+                            || !isVouchedFor(sender.backend())
+                            || !sender.equals(verified.get(sender.backend()));
             if (open && asked.putIfAbsent(sender.backend(), sender) == null) {
                 backends.add(sender.backend());
             }
@@ -51,21 +58,30 @@ public final class SenderCheck {
             return;
         }
         reports.put(backend, report);
-        boolean lacksWal = report.position().offset() < claim.recordEnd();
-        if (report.receiver().streams() && !lacksWal) {
+        boolean lacksWal = !claim.replays() || report.position().offset() < claim.recordEnd();
+        boolean isPlausible = report.receiver().streams() && !lacksWal;
+        boolean contradicts = !isPlausible && isConclusive(report, claim);
+        vouched.answered(claim, report, contradicts);
+        if (isPlausible) {
             // A WAL receiver that the primary refuses also appears to stream, but only for a
             // moment.
             if (verified.put(backend, claim) != null) {
                 doubts.remove(backend);
             }
-        } else if (isConclusive(report)) {
+        } else if (contradicts) {
             verified.remove(backend);
             doubts.put(backend, new Doubt(claim.client(), lacksWal));
+        } else if (vouched.includes(backend)) {
+            doubts.remove(backend);
         }
     }
 
-    /// A standby that is starting, or is too busy to answer, may stream and may have more WAL than it reports.
-    private static boolean isConclusive(Report report) {
+    /// A standby that is starting, or is too busy to answer, may stream and may have more WAL than it reports. A client that
+    /// does not replay is no standby, whatever the backend answers, unless it is a standby that has yet to begin its replay.
+    private static boolean isConclusive(Report report, Sender claim) {
+        if (!claim.replays()) {
+            return !report.is(Report.State.STARTING) && !report.receiver().streams();
+        }
         return switch (report.state()) {
             case STANDBY -> report.receiver().activity() != Report.Activity.BUSY;
             case STOPPED, CRASHED_STANDBY, EMPTY -> true;
@@ -81,6 +97,7 @@ public final class SenderCheck {
     /// Returns the observation with corrected senders. A foreign one belongs to no backend, and one whose backend does
     /// not stream is not streaming.
     Confirmations correct(Confirmations own) {
+        vouched.note(own);
         current =
                 own.senders().stream()
                         .filter(one -> one.backend() >= 0 && one.streaming())
@@ -117,6 +134,26 @@ public final class SenderCheck {
         return foreign.stream().anyMatch(Sender::confirms);
     }
 
+    /// Whether a server that is not this backend streams under its name.
+    boolean hasForeignSender(int backend) {
+        return foreign.stream().anyMatch(one -> one.backend() == backend);
+    }
+
+    /// Whether this backend has vouched for every sender that uses its name, and there is one.
+    boolean isVouchedFor(int backend) {
+        return vouched.includes(backend);
+    }
+
+    /// Whether a sender is confirming commits for which its backend has not vouched.
+    boolean isUnvouchedConfirming() {
+        return current.stream().anyMatch(one -> one.confirms() && !isVouchedFor(one.backend()));
+    }
+
+    /// Whether a backend is about to vouch for a sender, so that the next observation should follow soon.
+    boolean isPending() {
+        return vouched.isPending();
+    }
+
     /// Whether a connected standby has more WAL of the primary's timeline than the primary, which must have been set back.
     boolean isAnyAheadOf(Confirmations own) {
         return current.stream()
@@ -146,6 +183,6 @@ public final class SenderCheck {
                         + ", through the connection from "
                         + clients
                         + ", so that backend cannot be a synchronous standby",
-                "stop that copy, or remove application_name and primary_slot_name from its postgresql.auto.conf");
+                "stop that client, or give it another application_name; on a copy of a standby, remove application_name and primary_slot_name from postgresql.auto.conf");
     }
 }

@@ -21,6 +21,9 @@ import org.pgwatchdog.replication.fitness.ClusterFitness;
 ///
 /// For the same reason, the record states that A commits alone before the setting is cleared. Likewise, the number
 /// of confirming standbys is lowered in the record first, and raised in the setting first.
+///
+/// PostgreSQL trusts the name of any client. A name is therefore added only when its backend has vouched for the sender that
+/// uses it, and the record is narrowed only while that holds for all senders that confirm commits.
 public final class SynchronousSet {
     /// The pause before a setting that has not taken effect is written again.
     private static final Duration REWRITE = Duration.ofSeconds(5);
@@ -28,6 +31,12 @@ public final class SynchronousSet {
     /// How long a busy checkpointer may delay the update of the record. After this time a checkpoint is requested,
     /// because the checkpointer is idle when that checkpoint has finished.
     private static final Duration CHECKPOINTER_PATIENCE = Duration.ofSeconds(5);
+
+    /// How long a new instance waits for the standbys to vouch for their senders, before it continues without any standby.
+    private static final Duration FIRST_REPORTS = Duration.ofSeconds(1);
+
+    /// The setting with which commits wait although no standby is listed.
+    private static final String NO_STANDBY = "pgwatchdog_none";
 
     private static final long NO_GOAL = -1;
 
@@ -39,7 +48,8 @@ public final class SynchronousSet {
     private final StandbySelection selection;
     private final int confirmations;
     private final BoundAdvance bound;
-    private final SenderCheck senders = new SenderCheck();
+    private final SenderCheck senders;
+    private final Duration createdAt;
 
     /// The version of the record that a majority has confirmed to this primary.
     private ClusterRecord record = ClusterRecord.UNKNOWN;
@@ -101,6 +111,8 @@ public final class SynchronousSet {
         this.timeline = first.timeline();
         this.confirmations = limits.confirmations();
         this.bound = new BoundAdvance(names.size(), first);
+        this.senders = new SenderCheck(backend, first);
+        this.createdAt = now;
         SynchronousStandbys found = SynchronousStandbys.of(first.setting());
         this.listed = new TreeSet<>(others);
         listed.removeIf(id -> !found.includes(this.names.getOrDefault(id, "")));
@@ -250,11 +262,12 @@ public final class SynchronousSet {
     /// than too few standbys, so it is left out only while enough others stream.
     private Set<Integer> wanted(Confirmations own) {
         Set<Integer> selected = selection.selected();
+        selected.removeIf(id -> !listed.contains(id) && !senders.isVouchedFor(id));
         if (mode == SynchronousMode.STRICT
                 && selected.stream().allMatch(id -> own.flushedBy(id) < 0)) {
             // Commits wait in any case, and any of the listed standbys may be the first to connect.
-            selected.addAll(listed);
-            return selected.isEmpty() ? others : selected;
+            listed.stream().filter(id -> !senders.hasForeignSender(id)).forEach(selected::add);
+            return selected;
         }
         Set<Integer> fit = new TreeSet<>(selected);
         fit.removeIf(id -> fitness.asSynchronousStandby(id).isUnfit());
@@ -264,6 +277,9 @@ public final class SynchronousSet {
     }
 
     private Step follow(Duration now, Confirmations own, Set<Integer> wanted) {
+        if (wanted.isEmpty() && isAwaitingFirstReports(now)) {
+            return new Step.Rest(true);
+        }
         int count = countAmong(wanted);
         if (!record.allows(wanted, count)) {
             Set<Integer> both = new TreeSet<>(record.standbys());
@@ -273,7 +289,10 @@ public final class SynchronousSet {
         if (record.timeline() != timeline || !record.replaced().isEmpty()) {
             return store(record.standbys(), record.confirmations());
         }
-        String setting = SynchronousStandbys.anyOf(count, wanted, names);
+        String setting =
+                wanted.isEmpty() && mode == SynchronousMode.STRICT && !others.isEmpty()
+                        ? NO_STANDBY
+                        : SynchronousStandbys.anyOf(count, wanted, names);
         boolean running = own.setting().equals(setting);
         if (!written || !listed.equals(wanted) || (!running && hasPassed(now, REWRITE))) {
             written = true;
@@ -286,11 +305,23 @@ public final class SynchronousSet {
             return narrow(now, own);
         }
         phase = Phase.WRITTEN;
-        Optional<ClusterRecord> advanced =
-                running ? bound.next(now, record, own) : Optional.empty();
+        return running
+                ? advanceBound(now, own, selection.isInDoubt() || senders.isPending())
+                : new Step.Rest(true);
+    }
+
+    private Step advanceBound(Duration now, Confirmations own, boolean briefly) {
+        Optional<ClusterRecord> advanced = bound.next(now, record, own, senders);
         return advanced.isPresent()
                 ? new Step.Store(record, advanced.get())
-                : new Step.Rest(!running || selection.isInDoubt());
+                : new Step.Rest(briefly);
+    }
+
+    /// For example, the only listed standby is leaving the cluster, and another one that has caught up takes its place.
+    private boolean isAwaitingFirstReports(Duration now) {
+        return now.minus(createdAt).compareTo(FIRST_REPORTS) < 0
+                && senders.isPending()
+                && !selection.selected().isEmpty();
     }
 
     private int countAmong(Set<Integer> standbys) {
@@ -326,8 +357,14 @@ public final class SynchronousSet {
                 // WAL.
                 int needed = count > record.confirmations() ? listed.size() : count;
                 if (listed.stream().filter(id -> own.flushedBy(id) >= goal).count() >= needed
-                        && !senders.isForeignConfirming()) {
+                        && !senders.isForeignConfirming()
+                        && !senders.isUnvouchedConfirming()) {
                     return store(listed, count);
+                }
+                if (senders.isUnvouchedConfirming() && !senders.isPending()) {
+                    // This can last as long as a host is down, and the bound may pass the goal.
+                    goal = NO_GOAL;
+                    return advanceBound(now, own, false);
                 }
             }
         }

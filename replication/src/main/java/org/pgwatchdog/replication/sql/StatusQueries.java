@@ -38,17 +38,19 @@ public final class StatusQueries {
             "NOT EXISTS (SELECT FROM pg_stat_get_activity(NULL) WHERE backend_type = 'checkpointer'"
                     + " AND wait_event IN ('CheckpointerMain', 'CheckpointWriteDelay'))";
 
-    /// One row for each WAL sender of a primary, or one without a sender. A standby returns no row.
+    /// One row for each WAL sender of a primary, or one without a sender. A standby returns no row. A sender that has not begun to
+    /// send WAL is omitted: it has no timeout, so it can outlast its client's host by hours.
     private static final String CONFIRMATIONS =
             """
             SELECT left(pg_walfile_name(pg_current_wal_lsn()), 8), pg_current_wal_flush_lsn() - '0/0',
               current_setting('synchronous_standby_names'), %s,
               pid, application_name, state = 'streaming', sync_priority > 0, coalesce(flush_lsn - '0/0', 0),
-              least(coalesce(flush_lsn, '0/0'), coalesce(replay_lsn, '0/0')) - '0/0',
+              CASE WHEN flush_lsn IS NULL THEN 0 WHEN replay_lsn IS NULL THEN -1 ELSE least(flush_lsn, replay_lsn) - '0/0' END,
               coalesce(host(client_addr) || ' port ' || client_port, 'a local socket'),
               pg_current_wal_insert_lsn() - '0/0', (SELECT checkpoint_lsn - '0/0' FROM pg_control_checkpoint()),
               (SELECT system_identifier FROM pg_control_system()), pg_postmaster_start_time()
-            FROM (SELECT WHERE NOT pg_is_in_recovery() OFFSET 0) server LEFT JOIN pg_stat_replication ON true\
+            FROM (SELECT WHERE NOT pg_is_in_recovery() OFFSET 0) server
+              LEFT JOIN pg_stat_replication ON state NOT IN ('startup', 'backup') OR sync_priority > 0\
             """
                     .formatted(CHECKPOINTER_IS_BUSY);
 
