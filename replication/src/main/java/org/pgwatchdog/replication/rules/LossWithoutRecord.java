@@ -97,15 +97,17 @@ record LossWithoutRecord(DataLoss loss) {
     Optional<String> missingAfterSwitchPoint(List<Report> servers) {
         Report last = loss.wish().lastPrimary();
         Report furthest = loss.furthest();
+        if (loss.record().isInUse()) {
+            return Optional.empty();
+        }
         List<Report> ahead =
                 servers.stream()
-                        .filter(one ->
-                                !loss.record().isInUse()
-                                        && Timelines.hasLeftBehind(furthest, one, loss.wish()))
+                        .filter(one -> Timelines.hasLeftBehind(furthest, one, loss.wish()))
                         .toList();
         List<Integer> confirmers =
                 Stream.concat(ahead.stream(), loss.unknown().stream())
                         .map(Report::backend)
+                        .distinct()
                         .toList();
         return ahead.stream()
                 .findFirst()

@@ -78,11 +78,7 @@ final class Timelines {
 
     /// Whether the second server is on the lost primary's timeline, and has WAL beyond the point at which the first one has left it.
     static boolean hasLeftBehind(Report one, Report other, Succession.Wish wish) {
-        Report last = wish.lastPrimary();
-        return last.backend() == wish.lost()
-                && last.timeline() > 0
-                && other.timeline() > 0
-                && relation(other, last) == Relation.SAME_TIMELINE
+        return isOnTimelineOf(wish.lost(), other, wish.lastPrimary())
                 && relation(one, other) == Relation.DESCENDANT
                 && !Lineage.of(one).contains(Lineage.of(other));
     }
@@ -115,11 +111,7 @@ final class Timelines {
         // A standby names no upstream after it has crashed, or after an earlier failover has cut it
         // off.
         Predicate<Report> hasFollowed =
-                other ->
-                        upstreamOf(other) == upstream
-                                || (last.backend() == upstream
-                                        && last.timeline() > 0
-                                        && relation(other, last) == Relation.SAME_TIMELINE);
+                other -> upstreamOf(other) == upstream || isOnTimelineOf(upstream, other, last);
         long verified = epoch.primary() == upstream ? epoch.start().timeline() : 0;
         return !vouchedFor
                 && known.stream()
@@ -131,6 +123,14 @@ final class Timelines {
                         .anyMatch(other ->
                                 relation(one, other) == Relation.DESCENDANT
                                         && !Lineage.of(one).contains(Lineage.of(other)));
+    }
+
+    /// Whether that backend was the last primary, and this server is on its timeline.
+    private static boolean isOnTimelineOf(int primary, Report server, Report last) {
+        return last.backend() == primary
+                && last.timeline() > 0
+                && server.timeline() > 0
+                && relation(server, last) == Relation.SAME_TIMELINE;
     }
 
     private int upstreamOf(Report one) {
