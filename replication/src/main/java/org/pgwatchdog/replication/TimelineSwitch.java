@@ -107,7 +107,7 @@ final class TimelineSwitch {
     /// Restarts a standby without the split record at which the primary's timeline has branched off, and points it at that primary. Its
     /// startup process would otherwise go on waiting for the rest of the record.
     ///
-    /// @return false if nothing was removed, so that the server must be compared again
+    /// @return false if it is too early for that
     boolean restartWithoutRecord(WalPosition switchPoint, Upstream upstream)
             throws StepFailure, IOException {
         ServerControl server = database.server();
@@ -123,7 +123,13 @@ final class TimelineSwitch {
             server.suspendArchiveAccess();
         }
         server.start(false);
-        return removed;
+        if (!removed) {
+            throw StepFailure.of(
+                    "its WAL no longer ends at "
+                            + switchPoint
+                            + ", so it is compared with the primary again");
+        }
+        return true;
     }
 
     /// Restarts a standby whose recovery target keeps it from following this primary. It must have the primary's history file first,
