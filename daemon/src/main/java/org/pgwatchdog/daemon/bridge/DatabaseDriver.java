@@ -59,6 +59,7 @@ public final class DatabaseDriver implements DatabaseAccess, AutoCloseable {
     private static final Duration SLOW_LOGIN_MAX = Duration.ofSeconds(60);
 
     private final boolean managed;
+    private final boolean managesReplication;
     private final TimeoutFactor factor;
     private final boolean checksReplicationPeriodically;
     private volatile Optional<HealthCheck> healthCheck = Optional.empty();
@@ -100,6 +101,7 @@ public final class DatabaseDriver implements DatabaseAccess, AutoCloseable {
         this.secrets = secrets;
         BridgeSettings bridge = settings.bridge();
         this.managed = bridge.mode() == BridgeSettings.Mode.MANAGED;
+        this.managesReplication = settings.replication().managed();
         this.ledger = ledger;
         BackendTargets backends = BackendTargets.of(bridge, secrets);
         this.factor = settings.timeoutFactor();
@@ -279,20 +281,25 @@ public final class DatabaseDriver implements DatabaseAccess, AutoCloseable {
 
     @Override
     public Answer probe(int backend) {
-        return ask(probe::probe, backend);
+        return ask(probe::probe, backend, false);
     }
 
     @Override
     public Answer probeAgain(int backend) {
-        return ask(secondProbe::probe, backend);
+        return ask(secondProbe::probe, backend, false);
     }
 
+    /// With `manage_replication`, a standby that keeps starting can take over, because its node promotes it without a connection.
     @Override
     public boolean answers(int backend) {
-        return ask(probe::knock, backend).alive();
+        return ask(probe::knock, backend, managesReplication).alive();
     }
 
-    private Answer ask(BiFunction<BackendTarget, Duration, ProbeOutcome> by, int backend) {
+    /// @param startCounts whether a server is alive if it is still starting after the wait
+    private Answer ask(
+            BiFunction<BackendTarget, Duration, ProbeOutcome> by,
+            int backend,
+            boolean startCounts) {
         Optional<BackendTarget> target = targetOf(backend);
         if (target.isEmpty()) {
             return new Answer(false, "backend " + backend + " is not configured");
@@ -309,7 +316,11 @@ public final class DatabaseDriver implements DatabaseAccess, AutoCloseable {
                         // state.
                         LockSupport.parkNanos(PASSING_PAUSE.toNanos());
                 case ProbeOutcome.Failed failed -> {
-                    return new Answer(failed.kind() == FailureKind.REFUSES, failed.reason());
+                    return new Answer(
+                            startCounts
+                                    ? failed.kind().isAnswer()
+                                    : failed.kind() == FailureKind.REFUSES,
+                            failed.reason());
                 }
             }
         }

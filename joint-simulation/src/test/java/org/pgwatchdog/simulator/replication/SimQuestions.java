@@ -77,7 +77,13 @@ final class SimQuestions {
                             alive ->
                                     then.accept(new BridgeEvent.Probed(token, alive, "no answer")));
             case BridgeAction.ProbeOther(var token, var backend) ->
-                    probe(backend, alive -> then.accept(new BridgeEvent.OtherProbed(token, alive)));
+                    probe(
+                            backend,
+                            alive ->
+                                    then.accept(
+                                            new BridgeEvent.OtherProbed(
+                                                    token,
+                                                    alive || login(backend) == Login.STARTING)));
             case BridgeAction.ProbeAgain(var token, var backend) ->
                     probe(backend, alive -> then.accept(new BridgeEvent.ProbedAgain(token, alive)));
             case BridgeAction.Survey(var token, var backends) ->
