@@ -163,6 +163,8 @@ prepare_standby() {
     if [ ! -e "$state/maintenance" ] && [ ! -e "$data/backup_label" ] && ends_with_full_segment && ! is_disabled &&
         ! grep -qsxF "$hold" "$data/postgresql.auto.conf"; then
         append "$data/postgresql.auto.conf" "$hold" || exit 1
+        # The archive could deliver that segment too. Earlier versions would need a restart to get the command back.
+        [ "$(cat "$data/PG_VERSION")" -lt 14 ] || override "restore_command = ''"
     fi
 }
 

@@ -328,7 +328,7 @@ class PrimaryFenceScriptTest {
 
         assertThat(auto)
                 .hasContent(
-                        "primary_slot_name = 'pgwatchdog_1'\nprimary_slot_name = 'pgwatchdog_awaits_comparison'");
+                        "primary_slot_name = 'pgwatchdog_1'\nprimary_slot_name = 'pgwatchdog_awaits_comparison'\nrestore_command = ''");
     }
 
     /// Writes the page headers of a segment of 1 MB. The pages after the written ones have the addresses of an earlier segment.

@@ -408,8 +408,8 @@ final class StandbyActions {
         return true;
     }
 
-    /// Keeps a standby with a split record from reconnecting by itself, because its source may be on a new timeline by then. The next
-    /// [Upkeep.Step#FOLLOW] ends this.
+    /// Keeps a standby with a split record from reconnecting by itself, because its source may be on a new timeline by then. The archive
+    /// could deliver the later segment of that timeline too. The next [Upkeep.Step#FOLLOW] lets it stream again.
     void holdIfRecordIsSplit(Basis basis) {
         Report own = basis.own();
         boolean mayConnect =
@@ -418,7 +418,12 @@ final class StandbyActions {
                         : own.receiver().managed() && !basis.primary().is(Report.State.PRIMARY);
         if (own.has(Flag.SPLIT_RECORD) && mayConnect) {
             try {
-                unlessOutdated(basis, () -> database.server().timelineFiles().holdStreaming());
+                unlessOutdated(
+                        basis,
+                        () -> {
+                            database.server().timelineFiles().holdStreaming();
+                            database.suspendArchive();
+                        });
             } catch (StepFailure e) {
                 LOG.debug("the next round keeps backend {} from reconnecting", backend, e);
             }
