@@ -76,6 +76,8 @@ if [ -n "$first_boot" ]; then
     rm -f "$root/var/lib/man-db/auto-update"
     # The hosts reach no package archive, and apt would read these lists at each installation.
     rm -rf "$root"/var/lib/apt/lists/*
+    # A test would fail if this machine's own server had ever logged a PANIC.
+    find "$root/var/log" -path '*/postgresql/*' -type f -exec truncate -s 0 {} +
     : >"$root/etc/fstab"
     rm -f "$root/etc/machine-id"
     tr -d - </proc/sys/kernel/random/uuid >"$root/etc/machine-id"

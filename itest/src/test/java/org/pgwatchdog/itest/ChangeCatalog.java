@@ -20,6 +20,9 @@ import org.pgwatchdog.itest.Change.Step;
 /// Ordinary changes by an operator, each with the prediction and the outcome that [FailoverPredictionIT] expects. The scripts use
 /// the definitions in `operator/changes.sh`.
 final class ChangeCatalog {
+    private static final Step FULL_DISK_MAY_PANIC =
+            cluster -> cluster.machine(SUCCESSOR).host().expectPanic("No space left on device");
+
     /// Quicker than the loss of the host, for rows in which the old primary's host cannot help with the failover.
     private static final Step CRASH = on(PRIMARY, "systemctl kill -s KILL $UNIT");
 
@@ -228,6 +231,7 @@ final class ChangeCatalog {
                                 "data-disk-full",
                                 whileStopped(SUCCESSOR, "$UNIT", "mount_volume $DATA"),
                                 CatalogCluster::awaitStreaming,
+                                FULL_DISK_MAY_PANIC,
                                 on(SUCCESSOR, "fill_volume $DATA"))
                         .warns("is on a full disk")
                         .outcome(promoted(OTHER_STANDBY))
@@ -238,6 +242,7 @@ final class ChangeCatalog {
                 new Change(
                                 "wal-disk-full",
                                 whileStopped(SUCCESSOR, "$UNIT", "mount_volume $DATA/pg_wal"),
+                                FULL_DISK_MAY_PANIC,
                                 on(SUCCESSOR, "fill_volume $DATA/pg_wal"))
                         .warns("disk-full")
                         .failure(CRASH)

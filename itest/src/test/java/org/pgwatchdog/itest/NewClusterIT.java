@@ -263,6 +263,7 @@ class NewClusterIT {
     @Test
     @Order(7)
     void standbyWithAFullDiskIsNamedAndComesBackWhenThereIsRoom() {
+        cluster.machine(2).host().expectPanic("No space left on device");
         cluster.sh(
                 2,
                 """

@@ -13,6 +13,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.pgwatchdog.itest.cluster.DaemonLauncher;
 import org.pgwatchdog.itest.net.Command;
+import org.pgwatchdog.itest.net.Safety;
 
 /// Where pgpool itself writes to all databases, one that a single pool could not reach for a while has missed writes. No
 /// pool takes it back before an operator has recovered it (`operator/replicated-by-pool.sh`).
@@ -43,6 +44,12 @@ class ReplicatedByPoolIT {
                         directory.toString()));
         Command typed = Command.run(LIMIT, words);
 
+        for (String database : List.of("db0", "db1")) {
+            assertThat(directory.resolve(database + "/log"))
+                    .content()
+                    .as(Safety.NO_PANIC)
+                    .doesNotContain("PANIC:");
+        }
         assertThat(typed.exit()).as(typed.output() + typed.errors()).isZero();
     }
 }

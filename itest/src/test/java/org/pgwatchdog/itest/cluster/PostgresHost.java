@@ -84,6 +84,11 @@ final class PostgresHost implements Database {
         return List.of(directory.resolve("postgres.log"));
     }
 
+    @Override
+    public void searchForPanics() {
+        logs().forEach(host::searchForPanics);
+    }
+
     /// Nothing: a pool's configuration begins with this one database.
     @Override
     public Map<String, String> settings() {

@@ -398,6 +398,7 @@ public final class RunningCluster implements AutoCloseable {
     public void close() {
         nodes.forEach(ClusterNode::checkExit);
         rivals.forEach(ClusterNode::checkExit);
+        database.searchForPanics();
         probe.close();
         watch.close();
         vpc.ifPresent(StandInVpc::close);

@@ -13,6 +13,9 @@ public interface Database {
     /// The files it logs to.
     List<Path> logs();
 
+    /// Passes the log of each server to its host, which reports unexpected PANICs.
+    void searchForPanics();
+
     /// What pools must know of it: configuration keys with their values as in pgpool.conf.
     Map<String, String> settings();
 }

@@ -69,6 +69,11 @@ public final class DatabaseTrio implements Database {
     }
 
     @Override
+    public void searchForPanics() {
+        servers.forEach(server -> server.host().searchForPanics(server.log()));
+    }
+
+    @Override
     public Map<String, String> settings() {
         Map<String, String> settings = new LinkedHashMap<>();
         for (PostgresServer server : servers) {

@@ -2,6 +2,7 @@ package org.pgwatchdog.itest.net;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -26,9 +27,11 @@ public final class Netns implements AutoCloseable {
     private final NetnsThread thread;
     private final InterfaceAddresses addresses;
     private final Consumer<String> incidents;
+    private final Panics panics;
     private final AtomicInteger kills = new AtomicInteger();
 
-    private Netns(String name, String address, Consumer<String> incidents) {
+    private Netns(String name, String address, Consumer<String> incidents, Panics panics) {
+        this.panics = panics;
         this.incidents = incidents;
         this.name = name;
         this.address = address;
@@ -36,10 +39,10 @@ public final class Netns implements AutoCloseable {
         this.addresses = thread.call(LOCAL_PATIENCE, InterfaceAddresses::new);
     }
 
-    static Netns create(String name, String address, Consumer<String> incidents) {
+    static Netns create(String name, String address, Consumer<String> incidents, Panics panics) {
         Command.mustRun("ip", "netns", "add", name);
         Command.mustRun("ip", "-n", name, "link", "set", "lo", "up");
-        return new Netns(name, address, incidents);
+        return new Netns(name, address, incidents, panics);
     }
 
     public String name() {
@@ -193,6 +196,27 @@ public final class Netns implements AutoCloseable {
     /// Makes the test fail with this message when it closes the host's network.
     public void reportIncident(String message) {
         incidents.accept(message);
+    }
+
+    /// Announces that PostgreSQL on this host may have PANICs whose messages contain these words, from now on and after reboots.
+    public void expectPanic(String words) {
+        panics.expect(name, words);
+    }
+
+    /// Passes a log of this host to the network's [Panics].
+    public void searchForPanics(String log) {
+        panics.search(name, log);
+    }
+
+    /// The same for a file, which is missing if the server has never started.
+    public void searchForPanics(Path log) {
+        try {
+            if (Files.exists(log)) {
+                searchForPanics(Files.readString(log, StandardCharsets.ISO_8859_1));
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     /// How often [#killAll] has been called.

@@ -38,6 +38,7 @@ public final class TestHosts implements AutoCloseable {
     private final List<Netns> databases = new ArrayList<>();
     private final Map<Netns, String> ports = new LinkedHashMap<>();
     private final List<String> incidents = new CopyOnWriteArrayList<>();
+    private final Panics panics = new Panics();
 
     private TestHosts(Layout layout, int count, int databaseCount) {
         this.layout = layout;
@@ -49,7 +50,7 @@ public final class TestHosts implements AutoCloseable {
                                         ThreadLocalRandom.current().nextInt(36 * 36 * 36, 1 << 20),
                                         36));
         OPEN.add(this);
-        Netns middle = Netns.create(prefix + "-sw", "", incidents::add);
+        Netns middle = Netns.create(prefix + "-sw", "", incidents::add, panics);
         fabric = layout == Layout.SWITCH ? new Switch(middle) : new Router(middle);
         client = plugIn("cl", layout.clientAddress());
         for (int i = 0; i < databaseCount; i++) {
@@ -225,7 +226,11 @@ public final class TestHosts implements AutoCloseable {
         }
     }
 
-    /// @throws AssertionError if a host has reported an incident ([Netns#reportIncident])
+    public Panics panics() {
+        return panics;
+    }
+
+    /// @throws AssertionError if a host has reported an incident ([Netns#reportIncident]) or has had an unexpected PANIC
     @Override
     public void close() {
         if (!OPEN.remove(this)) {
@@ -241,6 +246,7 @@ public final class TestHosts implements AutoCloseable {
                 failure = e;
             }
         }
+        incidents.addAll(panics.take());
         if (!incidents.isEmpty()) {
             throw new AssertionError(String.join("\n", incidents), failure);
         }
@@ -250,7 +256,7 @@ public final class TestHosts implements AutoCloseable {
     }
 
     private Netns plugIn(String role, String address) {
-        Netns host = Netns.create(prefix + "-" + role, address, incidents::add);
+        Netns host = Netns.create(prefix + "-" + role, address, incidents::add, panics);
         String port = "p-" + role;
         ports.put(host, port);
         fabric.plugIn(host, port);

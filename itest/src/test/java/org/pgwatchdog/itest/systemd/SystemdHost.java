@@ -43,6 +43,15 @@ public final class SystemdHost implements AutoCloseable {
     private static final String PATH =
             "PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
 
+    /// Prints the logs of PostgreSQL where Debian, the logging collector, pg_ctl and pgwatchdog put them. `$0` is the host's root.
+    private static final String SERVER_LOGS =
+            """
+            for log in "$0"/var/log/postgresql/*.log "$0"/var/log/postgresql/*.log.1 "$0"/var/lib/pgwatchdog/backend-*.log \\
+                    "$0"/var/lib/p*sql/*/log "$0"/var/lib/p*sql/*/*/log/*; do
+                [ ! -f "$log" ] || tail -v -n +1 "$log"
+            done
+            """;
+
     private final Netns host;
     private final Path root;
     private final Optional<Path> disk;
@@ -194,6 +203,7 @@ public final class SystemdHost implements AutoCloseable {
         if (!namespaces.isAlive()) {
             throw new IllegalStateException(this + " is not running");
         }
+        searchForPanics();
         requests.beginShutdown();
         // The command itself can be killed by the shutdown.
         run("systemctl", "poweroff");
@@ -203,6 +213,22 @@ public final class SystemdHost implements AutoCloseable {
     /// Announces that pgwatchdog will exit once without a stop job, because the test kills it or keeps it from starting.
     public void expectDaemonExit() {
         requests.expectExit();
+    }
+
+    /// The log files of the host's PostgreSQL servers, as far as they can be read. The host may be frozen.
+    public String serverLogs() {
+        return namespaces.isAlive()
+                ? Command.run(
+                                Command.PATIENCE,
+                                List.of("sh", "-c", SERVER_LOGS, path("").toString()))
+                        .output()
+                : "";
+    }
+
+    /// Searches the log files and the journal now. [#close] also does so.
+    public void searchForPanics() {
+        host.searchForPanics(serverLogs());
+        host.searchForPanics(journal.text());
     }
 
     /// Writes all files to the host's disk, so that the preparations of a test survive a power failure.
@@ -217,7 +243,8 @@ public final class SystemdHost implements AutoCloseable {
 
     /// Ends everything at once, as if the power went. Addresses stay where they are.
     ///
-    /// The journal is kept. If pgwatchdog has exited although the test did not ask for it, the test fails when it closes the network.
+    /// The journal is kept. If pgwatchdog has exited although the test did not ask for it, or PostgreSQL has had an unexpected PANIC, the
+    /// test fails when it closes the network.
     @Override
     public void close() {
         if (closed.getAndSet(true)) {
@@ -229,6 +256,7 @@ public final class SystemdHost implements AutoCloseable {
                 // Read first, because systemd may log the daemon's death before it is killed
                 // itself.
                 exits = requests.unrequested(journal.exitsOf(ShippedUnit.NAME));
+                host.searchForPanics(serverLogs());
                 if (namespaces.isAlive() && disk.filter(Files::isRegularFile).isPresent()) {
                     // No process may see the errors of the disk.
                     group.setFrozen(true);
@@ -238,7 +266,9 @@ public final class SystemdHost implements AutoCloseable {
                 namespaces.destroyForcibly();
                 group.close();
             }
-            Path kept = FailureLogs.keep("journals/" + journal.name() + ".log", journal.text());
+            String text = journal.text();
+            host.searchForPanics(text);
+            Path kept = FailureLogs.keep("journals/" + journal.name() + ".log", text);
             if (!exits.isEmpty()) {
                 host.reportIncident(Safety.DAEMON_RUNS + ", but found " + exits + "; see " + kept);
             }
