@@ -1,5 +1,7 @@
 package org.pgwatchdog.itest;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import com.google.gson.JsonParser;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -27,6 +29,7 @@ import org.pgwatchdog.itest.systemd.DebianRelease;
 import org.pgwatchdog.itest.systemd.ManualPage;
 import org.pgwatchdog.itest.systemd.SystemdHost;
 import org.pgwatchdog.itest.systemd.VolatileDisk;
+import org.pgwatchdog.itest.workload.Copies;
 import org.pgwatchdog.tools.client.Status;
 
 /// Debian hosts `pg1`, `pg2` and so on, with systemd, on which a test installs the package and types the commands of the manual.
@@ -396,6 +399,17 @@ final class InstalledCluster implements AutoCloseable {
                                 .output()
                                 .equals("f\n"))
                 .toList();
+    }
+
+    /// Asserts that all servers have the same tables in this schema of the database `postgres`, and pass `pg_amcheck`. No client may
+    /// change these tables meanwhile.
+    void assertEqualCopies(String schema) {
+        int primary = primary();
+        List<SystemdHost> standbys =
+                backends.stream().filter(id -> id != primary).map(this::machine).toList();
+        assertThat(Copies.defects(machine(primary), standbys, "postgres", schema))
+                .as(Safety.COPIES)
+                .isEmpty();
     }
 
     /// Returns the output of `doctor`, which is repeated while a busy machine makes its checks exceed their time limits.

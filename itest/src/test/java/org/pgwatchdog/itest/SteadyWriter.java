@@ -5,6 +5,7 @@ import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.HashSet;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.pgwatchdog.itest.net.Await;
@@ -55,6 +56,21 @@ final class SteadyWriter implements AutoCloseable {
     /// The numbers of the rows that have been acknowledged so far.
     Set<String> acknowledged() {
         return new HashSet<>(acknowledged);
+    }
+
+    /// Waits for a row whose insertion began after this call.
+    void awaitWrite(InstalledCluster cluster) {
+        int before = acknowledged.size();
+        cluster.await(
+                "a commit",
+                () -> Optional.of("none yet").filter(_ -> acknowledged.size() <= before + 1));
+    }
+
+    /// The acknowledged rows that the primary lacks.
+    Set<String> missingRows(InstalledCluster cluster) {
+        Set<String> missing = acknowledged();
+        cluster.sql(cluster.primary(), "SELECT n FROM written").lines().forEach(missing::remove);
+        return missing;
     }
 
     @Override

@@ -7,19 +7,19 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.pgwatchdog.itest.net.Await;
 import org.pgwatchdog.itest.net.Safety;
 
-/// The primary crashes, and a host then loses power at an event of the recovery, which a fault at a random time would hardly ever hit. The
-/// archive fails throughout, one host may replay slowly, and the disks lose whatever was not flushed.
+/// The primary crashes, and a host then loses power at an event of the recovery, which a fault at a random time would hardly ever hit. One
+/// host may replay slowly, and the disks lose whatever was not flushed. Either the archive fails throughout, or the [MixedWorkload] runs.
 ///
 /// `-Ditest.rounds` sets the number of rounds, and `-Ditest.seed` repeats the choices of an earlier run.
 @RequiresSystemd
@@ -61,15 +61,45 @@ class WorstMomentsIT {
     }
 
     @Test
-    void noAcknowledgedRowIsLost() throws IOException {
-        for (int left = Integer.getInteger("itest.rounds", 10);
-                left > 0;
-                left -= ROUNDS_PER_CLUSTER) {
-            playOnNewCluster(Math.min(left, ROUNDS_PER_CLUSTER));
+    void noAcknowledgedRowIsLostWhileTheArchiveFails() throws IOException {
+        for (int rounds : roundsOfEachCluster()) {
+            playWithFailingArchive(rounds);
         }
     }
 
-    private void playOnNewCluster(int rounds) throws IOException {
+    @Test
+    void noAcknowledgedRowIsLostUnderTheMixedWorkload() throws IOException {
+        for (int rounds : roundsOfEachCluster()) {
+            playUnderMixedWorkload(rounds);
+        }
+    }
+
+    private static int[] roundsOfEachCluster() {
+        return IntStream.iterate(
+                        Integer.getInteger("itest.rounds", 10),
+                        left -> left > 0,
+                        left -> left - ROUNDS_PER_CLUSTER)
+                .map(left -> Math.min(left, ROUNDS_PER_CLUSTER))
+                .toArray();
+    }
+
+    private void playUnderMixedWorkload(int rounds) throws IOException {
+        try (var loaded = new LoadedCluster()) {
+            cluster = loaded.hosts();
+            loaded.create();
+            awaitRedundancy();
+            try (var writer = new SteadyWriter(cluster.network())) {
+                writer.awaitWrite(cluster);
+                for (int round = 0; round < rounds; round++) {
+                    Event event = Event.values()[round % Event.values().length];
+                    loaded.playRound(awaitMoment -> play(event, writer, awaitMoment));
+                }
+            }
+            cluster.assertEqualCopies("public");
+        }
+    }
+
+    private void playWithFailingArchive(int rounds) throws IOException {
         try (InstalledCluster created = InstalledCluster.withDisks(3)) {
             cluster = created;
             cluster.createAsInTheReadme();
@@ -82,16 +112,17 @@ class WorstMomentsIT {
                                     "printf '%s\\n' 'archive_mode = on' \"archive_command = 'false'\" >/etc/postgresql/15/main/conf.d/archive.conf; sync"));
             cluster.failPower();
             try (var writer = new SteadyWriter(cluster.network())) {
-                awaitWrite(writer);
+                writer.awaitWrite(cluster);
                 awaitRedundancy();
                 for (int round = 0; round < rounds; round++) {
-                    play(Event.values()[round % Event.values().length], writer);
+                    play(Event.values()[round % Event.values().length], writer, () -> {});
                 }
             }
+            cluster.assertEqualCopies("public");
         }
     }
 
-    private void play(Event event, SteadyWriter writer) {
+    private void play(Event event, SteadyWriter writer, Runnable awaitMoment) {
         int old = cluster.primary();
         int slow = random.nextInt(4);
         int victim = random.nextInt(4);
@@ -101,6 +132,7 @@ class WorstMomentsIT {
                     "systemd-run sh -c 'for n in $(seq 40); do pkill -STOP -f ^postgres:.*startup; sleep 0.5; pkill -CONT -f ^postgres:.*startup; sleep 0.02; done'");
         }
         BooleanSupplier hasOccurred = detectorOf(event, old);
+        awaitMoment.run();
         // The primary gets WAL that no standby has, so it will be rewound.
         cluster.sh(
                 old,
@@ -116,7 +148,7 @@ class WorstMomentsIT {
         cluster.lose(lost);
         Await.elapse(OUTAGE);
         cluster.powerOn(lost);
-        awaitWrite(writer);
+        writer.awaitWrite(cluster);
         requireRows(writer);
         awaitRedundancy();
         requireRows(writer);
@@ -186,19 +218,8 @@ class WorstMomentsIT {
                 .group(1);
     }
 
-    private void awaitWrite(SteadyWriter writer) {
-        int before = writer.acknowledged().size();
-        cluster.await(
-                "a commit",
-                () ->
-                        Optional.of("none yet")
-                                .filter(_ -> writer.acknowledged().size() <= before + 1));
-    }
-
     private void requireRows(SteadyWriter writer) {
-        Set<String> missing = writer.acknowledged();
-        cluster.sql(cluster.primary(), "SELECT n FROM written").lines().forEach(missing::remove);
-        assertThat(missing)
+        assertThat(writer.missingRows(cluster))
                 .as(() -> Safety.ROWS + ", with seed " + seed + cluster.logs())
                 .isEmpty();
     }

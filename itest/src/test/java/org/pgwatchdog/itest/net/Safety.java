@@ -13,6 +13,7 @@ public final class Safety {
             "SAFETY: at most one host has the primary address";
     public static final String DAEMON_RUNS =
             "SAFETY: a daemon exits only when the test asks for it";
+    public static final String COPIES = "SAFETY: all servers have equal and intact data";
     public static final String NO_PANIC =
             "SAFETY: PostgreSQL has a PANIC only when the test expects it";
 
