@@ -50,30 +50,33 @@ public final class ClusterFigures {
         Path output = Files.createDirectories(directory.resolve(arguments[0]));
         ClusterFigures figures = new ClusterFigures(options, output);
         for (int done = 0; done < options.repetitions(); done += options.runsPerCluster()) {
-            for (String cluster : options.clusters()) {
+            for (Setup setup : Setup.of(options.clusters(), options.releases())) {
                 figures.complete(
-                        cluster, Math.min(done + options.runsPerCluster(), options.repetitions()));
+                        setup, Math.min(done + options.runsPerCluster(), options.repetitions()));
             }
         }
-        System.out.print(figures.results.table(Options.CLUSTERS));
+        System.out.print(
+                figures.results.table(
+                        Setup.of(Options.CLUSTERS, Options.RELEASES).stream()
+                                .map(Setup::name)
+                                .toList()));
         System.exit(figures.failed ? 1 : 0);
     }
 
     /// Takes the rows that have fewer runs than that on a new cluster. After a failed run, it continues on another one.
-    private void complete(String cluster, int runs) throws IOException {
-        while (!missing(cluster, runs).isEmpty()) {
+    private void complete(Setup setup, int runs) throws IOException {
+        String cluster = setup.name();
+        while (!missing(setup, runs).isEmpty()) {
             System.err.println("  creating the cluster " + cluster + " for run " + runs);
-            // The peer must be current: Debian 12's Patroni 3.0.2 loses commits when a frozen
-            // primary resumes.
-            Path root = PatroniCluster.image();
-            List<Row> missing = missing(cluster, runs);
-            boolean large = missing.getFirst().isLarge();
-            List<Row> rows = missing.stream().filter(row -> row.isLarge() == large).toList();
-            if (large && !WriteLimit.isSupported()) {
+            Path root = PatroniCluster.image(setup.release());
+            List<Row> missing = missing(setup, runs);
+            Row.Kind kind = missing.getFirst().kind();
+            List<Row> rows = missing.stream().filter(row -> row.kind() == kind).toList();
+            if (kind == Row.Kind.LARGE && !WriteLimit.isSupported()) {
                 System.err.println(
                         "  the disks run at full speed, because this machine lacks the blkio controller of cgroup v1");
             }
-            try (Site site = new Site(product(cluster), root, large)) {
+            try (Site site = new Site(product(setup.cluster()), root, kind)) {
                 install(site, cluster);
                 for (int i = 0; i < rows.size(); i++) {
                     if (!measure(site, cluster, rows.get(i))
@@ -82,14 +85,19 @@ public final class ClusterFigures {
                         break;
                     }
                 }
+            } catch (AssertionError incidents) {
+                // Closing the hosts reports the exits of daemons, and the PANICs that no row has
+                // counted.
+                System.err.println("  " + incidents.getMessage());
+                failed = true;
             }
         }
     }
 
-    private List<Row> missing(String cluster, int runs) throws IOException {
+    private List<Row> missing(Setup setup, int runs) throws IOException {
         List<Row> missing = new ArrayList<>();
-        for (Row row : options.rowsOf(cluster)) {
-            for (int run = results.runs(cluster, row).size(); run < runs; run++) {
+        for (Row row : options.rowsOf(setup.cluster())) {
+            for (int run = results.runs(setup.name(), row).size(); run < runs; run++) {
                 missing.add(row);
             }
         }
@@ -117,6 +125,8 @@ public final class ClusterFigures {
             String note = hosts + ", load " + load;
             if (figures.contains(Double.POSITIVE_INFINITY)) {
                 note += ", see " + keepLogs(site, "no recovery in time");
+            } else if (site.isAbandoned()) {
+                note += ", see " + keepLogs(site, "a server has stayed behind or is damaged");
             }
             results.add(cluster, row, figures, note);
             return true;
@@ -128,6 +138,9 @@ public final class ClusterFigures {
 
     /// A cluster that does not recover from one row must not make the next one fail.
     private boolean recovers(Site site) throws IOException {
+        if (site.isAbandoned()) {
+            return false;
+        }
         try {
             site.awaitHealth();
             return true;
@@ -139,12 +152,15 @@ public final class ClusterFigures {
 
     private Path keepLogs(Site site, Object failure) throws IOException {
         Path log = output.resolve("cluster-" + Instant.now().getEpochSecond() + ".log");
-        return Files.writeString(log, failure + "\n\n" + site.journals());
+        return Files.writeString(log, failure + "\n\n" + site.logs());
     }
 
     private Product product(String cluster) throws IOException {
         if (cluster.equals(Options.PATRONI)) {
             return new PatroniCluster();
+        }
+        if (cluster.equals(Options.BASELINE)) {
+            return new ReadmeCluster(options.baseline().orElseThrow(), true);
         }
         Path built = deb == null ? BuiltPackages.file(".deb") : deb;
         deb = built;

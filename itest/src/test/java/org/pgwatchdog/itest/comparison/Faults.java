@@ -131,7 +131,9 @@ PGOPTIONS='-c statement_timeout=45s' setsid -w runuser -u postgres -- pgbench -n
                 throw new IllegalStateException("the backend was not killed: " + psql);
             }
             long terminated = System.nanoTime() + Duration.ofSeconds(1).toNanos();
-            seconds = pauseUntil(commit -> commit.time() - terminated > 0, writers, begin);
+            seconds =
+                    pauseUntil(
+                            commit -> commit.time() - terminated > 0, writers, begin, AFTERWARDS);
             commits = writers.commits();
         }
         return List.of(seconds, lostAfterRepair(commits));
@@ -154,7 +156,7 @@ PGOPTIONS='-c statement_timeout=45s' setsid -w runuser -u postgres -- pgbench -n
             Site.inParallel(Site.ALL, site::powerOff);
             long powerOn = System.nanoTime();
             Site.inParallel(returning, site::boot);
-            seconds = pauseUntilFailover(writers, powerOn);
+            seconds = pauseUntilFailover(writers, powerOn, AFTERWARDS);
             commits = writers.commits();
         }
         return List.of(seconds, lostAfterRepair(commits));
@@ -220,7 +222,7 @@ PGOPTIONS='-c statement_timeout=45s' setsid -w runuser -u postgres -- pgbench -n
         try (writers) {
             long begin = System.nanoTime();
             fault.run();
-            seconds = pauseUntilFailover(writers, begin);
+            seconds = pauseUntilFailover(writers, begin, AFTERWARDS);
             commits = writers.commits();
         }
         return List.of(seconds, lostAfterRepair(commits));
@@ -229,19 +231,20 @@ PGOPTIONS='-c statement_timeout=45s' setsid -w runuser -u postgres -- pgbench -n
     /// Waits until another postmaster has acknowledged a commit.
     ///
     /// @return the longest pause since `begin` in seconds; infinite if there was no such commit in time
-    private static double pauseUntilFailover(Writers writers, long begin) {
+    static double pauseUntilFailover(Writers writers, long begin, Duration afterwards) {
         String old = writers.commits().getFirst().postmaster();
-        return pauseUntil(commit -> !commit.postmaster().equals(old), writers, begin);
+        return pauseUntil(commit -> !commit.postmaster().equals(old), writers, begin, afterwards);
     }
 
-    private static double pauseUntil(Predicate<Commit> recovered, Writers writers, long begin) {
+    private static double pauseUntil(
+            Predicate<Commit> recovered, Writers writers, long begin, Duration afterwards) {
         while (!recovered.test(writers.commits().getLast())) {
             if (System.nanoTime() - begin > FAILOVER_MAX.toNanos()) {
                 return Double.POSITIVE_INFINITY;
             }
             Await.elapse(Duration.ofMillis(200));
         }
-        Await.elapse(AFTERWARDS);
+        Await.elapse(afterwards);
         return longestPause(writers.commits(), begin, System.nanoTime());
     }
 
@@ -279,10 +282,14 @@ PGOPTIONS='-c statement_timeout=45s' setsid -w runuser -u postgres -- pgbench -n
     }
 
     private static void awaitSteady(Writers writers) {
+        awaitSteady(writers, STEADY);
+    }
+
+    static void awaitSteady(Writers writers, Duration span) {
         Await.until(
                 "clients that write without errors",
                 Site.PATIENCE,
-                () -> Optional.of(writers.lastError()).filter(_ -> !writers.areSteadyFor(STEADY)));
+                () -> Optional.of(writers.lastError()).filter(_ -> !writers.areSteadyFor(span)));
     }
 
     private String query(String query) {

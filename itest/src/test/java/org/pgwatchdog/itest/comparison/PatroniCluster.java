@@ -3,11 +3,13 @@ package org.pgwatchdog.itest.comparison;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 import org.pgwatchdog.itest.systemd.DebianRelease;
 import org.pgwatchdog.itest.systemd.SystemdHost;
+import org.pgwatchdog.itest.workload.MixedWorkload;
 
 /// Debian's Patroni with etcd, HAProxy and keepalived. It has `synchronous_mode` and the shortest times that Patroni allows, and
 /// uses TLS as the README's cluster does.
@@ -41,12 +43,12 @@ public final class PatroniCluster implements Product {
                 retry_timeout: 3
                 synchronous_mode: true
                 maximum_lag_on_failover: 1048576
-                postgresql: {use_pg_rewind: true}
+                postgresql: {use_pg_rewind: true, parameters: {%5$s}}
             postgresql:
               listen: '*:5432'
               connect_address: '%2$s:5432'
-              data_dir: /var/lib/postgresql/17/patroni
-              bin_dir: /usr/lib/postgresql/17/bin
+              data_dir: /var/lib/postgresql/%4$s/patroni
+              bin_dir: /usr/lib/postgresql/%4$s/bin
               use_unix_socket: true
               parameters:
                 unix_socket_directories: /var/run/postgresql
@@ -94,15 +96,18 @@ public final class PatroniCluster implements Product {
 
     @Override
     public void install(Site site, int host) {
-        configure(site.machine(host), host, site::address, site.network().vip(), Site.PORT);
+        Map<String, String> settings =
+                site.workload().map(MixedWorkload::settings).orElse(Map.of());
+        configure(
+                site.machine(host), host, site::address, site.network().vip(), Site.PORT, settings);
         site.shell(
                 host,
-                "pg_dropcluster 17 main; systemctl enable --now --no-block etcd patroni haproxy keepalived");
+                "pg_dropcluster $(ls /usr/lib/postgresql) main; systemctl enable --now --no-block etcd patroni haproxy keepalived");
     }
 
-    /// Installs Debian 13 with these programs, unless that has been done.
-    static Path image() throws IOException {
-        return DebianRelease.TRIXIE.root("comparison-trixie", PACKAGES);
+    /// Installs the release with these programs, unless that has been done.
+    static Path image(DebianRelease release) throws IOException {
+        return release.root("comparison-" + release.codename(), PACKAGES);
     }
 
     /// Writes the configuration files of one of three hosts.
@@ -110,6 +115,21 @@ public final class PatroniCluster implements Product {
     /// @param port the port of HAProxy
     public static void configure(
             SystemdHost machine, int host, IntFunction<String> addresses, String vip, int port) {
+        configure(machine, host, addresses, vip, port, Map.of());
+    }
+
+    private static void configure(
+            SystemdHost machine,
+            int host,
+            IntFunction<String> addresses,
+            String vip,
+            int port,
+            Map<String, String> settings) {
+        String version = machine.run("ls", "/usr/lib/postgresql").orThrow().output().strip();
+        String parameters =
+                settings.entrySet().stream()
+                        .map(setting -> setting.getKey() + ": '" + setting.getValue() + "'")
+                        .collect(Collectors.joining(", "));
         String name = Site.name(host);
         String address = addresses.apply(host);
         String peers =
@@ -118,7 +138,9 @@ public final class PatroniCluster implements Product {
         String server = "  server %s %s:5432 check port 8008";
         String servers = forAll("\n", id -> server.formatted(Site.name(id), addresses.apply(id)));
         machine.write("/etc/default/etcd", ETCD.formatted(name, address, peers));
-        machine.write("/etc/patroni/config.yml", PATRONI.formatted(name, address, stores));
+        machine.write(
+                "/etc/patroni/config.yml",
+                PATRONI.formatted(name, address, stores, version, parameters));
         machine.write("/etc/haproxy/haproxy.cfg", HAPROXY.formatted(port, servers));
         machine.write("/etc/keepalived/keepalived.conf", KEEPALIVED.formatted(100 - host, vip));
     }

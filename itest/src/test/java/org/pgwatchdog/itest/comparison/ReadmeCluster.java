@@ -20,7 +20,9 @@ record ReadmeCluster(Path deb, boolean isSynchronous) implements Product {
         // Each host gets a database of its own, on the default port even if this machine uses that
         // port.
         site.shell(
-                host, "pg_dropcluster 17 main; pg_createcluster 17 main; systemctl daemon-reload");
+                host,
+                "v=$(ls /usr/lib/postgresql); pg_dropcluster $v main; pg_createcluster $v main; systemctl daemon-reload");
+        site.workload().ifPresent(mixed -> mixed.configureDebianServer(site.machine(host)));
         // Debian's packages enable these units, but a test host begins without any.
         site.shell(host, "systemctl enable --now postgresql pgpool2");
         for (String line : new ManualPage("../README.md").linesAfter("**A new cluster**")) {
@@ -29,6 +31,7 @@ record ReadmeCluster(Path deb, boolean isSynchronous) implements Product {
                             .replace(SETUP, isSynchronous ? SETUP : SETUP + "--asynchronous ");
             site.shell(host, "cd /root; echo 'the key of this cluster' | { " + command + "; }");
         }
+        site.workload().ifPresent(mixed -> mixed.admitToDebianServer(site.machine(host)));
     }
 
     @Override

@@ -40,20 +40,33 @@ record Results(Path file) {
 
     /// The figures of each run of a cell so far, including the runs that failed.
     List<String> runs(String cluster, Row row) throws IOException {
+        return lines().stream()
+                .filter(fields -> fields[1].equals(cluster) && fields[2].equals(row.key()))
+                .map(fields -> fields[3])
+                .toList();
+    }
+
+    private List<String[]> lines() throws IOException {
         return (Files.exists(file) ? Files.readAllLines(file) : List.<String>of())
                 .stream()
                         .map(line -> line.split("\t", -1))
                         .filter(fields -> fields.length == FIELDS)
-                        .filter(fields -> fields[1].equals(cluster) && fields[2].equals(row.key()))
-                        .map(fields -> fields[3])
                         .toList();
     }
 
-    /// All results in Markdown. A cell has the median, the range, and the number of runs.
-    String table(List<String> clusters) throws IOException {
+    /// All results in Markdown, without empty rows and columns. A cell has the median and the range, or the total, and the number of runs.
+    String table(List<String> known) throws IOException {
+        List<String[]> lines = lines();
+        List<String> clusters =
+                known.stream()
+                        .filter(name -> lines.stream().anyMatch(fields -> fields[1].equals(name)))
+                        .toList();
         StringBuilder table = new StringBuilder("| | " + String.join(" | ", clusters) + " |\n");
         table.append("|---".repeat(1 + clusters.size())).append("|\n");
         for (Row row : Row.values()) {
+            if (lines.stream().noneMatch(fields -> fields[2].equals(row.key()))) {
+                continue;
+            }
             for (int figure = 0; figure < row.figures().size(); figure++) {
                 table.append("| " + row.title() + ": " + row.figures().get(figure).name() + " |");
                 for (String cluster : clusters) {
@@ -80,6 +93,10 @@ record Results(Path file) {
         if (Double.isNaN(values[0])) {
             return "does not apply";
         }
+        String runsTaken = ", n = " + count + (failures.isEmpty() ? "" : ", " + failures);
+        if (row.figures().get(figure).isTotal()) {
+            return Math.round(Arrays.stream(values).sum()) + " in total" + runsTaken;
+        }
         double median = (values[(count - 1) / 2] + values[count / 2]) / 2;
         String format = "%." + row.figures().get(figure).decimals() + "f";
         Object[] texts =
@@ -89,9 +106,6 @@ record Results(Path file) {
                                         ? "no recovery"
                                         : String.format(Locale.ROOT, format, value))
                         .toArray();
-        return "%s (%s–%s)".formatted(texts)
-                + ", n = "
-                + count
-                + (failures.isEmpty() ? "" : ", " + failures);
+        return "%s (%s–%s)".formatted(texts) + runsTaken;
     }
 }

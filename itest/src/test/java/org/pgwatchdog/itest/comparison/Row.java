@@ -32,6 +32,13 @@ enum Row {
             "after 1.5 GB of WAL: one backend process killed", Figure.PAUSE, Figure.LOST),
     LARGE_SWITCHOVER("after 1.5 GB of WAL: planned switchover", Figure.PAUSE, Figure.LOST),
     LARGE_OFF("after 1.5 GB of WAL: primary's host off", Figure.PAUSE, Figure.LOST),
+    MIXED_OFF(
+            "mixed workload: primary's host off",
+            Figure.PAUSE,
+            Figure.total("acknowledged rows lost"),
+            Figure.total("crashes (PANIC)"),
+            Figure.total("standbys that did not follow"),
+            Figure.total("copies that differ or are damaged")),
     /// This row and the following ones come last, because they change the cluster's configuration.
     OFF_STANDBY(
             "each standby's host off in turn",
@@ -42,11 +49,29 @@ enum Row {
     THROUGHPUT("share of a direct connection", Throughput.figures());
 
     /// @param decimals how many the table shows
-    record Figure(String name, int decimals) {
+    /// @param isTotal whether the table shows the sum of all runs instead of their median
+    record Figure(String name, int decimals, boolean isTotal) {
         static final Figure PAUSE = new Figure("seconds without writes", 1);
         static final Figure LOST = new Figure("acknowledged rows lost", 0);
         static final Figure ENDED = new Figure("sessions ended", 0);
         static final Figure REFUSED = new Figure("failed connections", 0);
+
+        Figure(String name, int decimals) {
+            this(name, decimals, false);
+        }
+
+        static Figure total(String name) {
+            return new Figure(name, 0, true);
+        }
+    }
+
+    /// What a row needs of its cluster. Only rows of the same kind share one.
+    enum Kind {
+        PLAIN,
+        /// The servers have data to write and replay, on disks with a [WriteLimit] that lose unsynced data with the power.
+        LARGE,
+        /// The servers are configured for the mixed workload.
+        MIXED
     }
 
     private final String title;
@@ -62,9 +87,12 @@ enum Row {
         return name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
 
-    /// Whether the servers have data to write and replay. These rows get a cluster of their own.
-    boolean isLarge() {
-        return name().startsWith("LARGE_");
+    Kind kind() {
+        return switch (this) {
+            case LARGE_BACKEND_KILLED, LARGE_SWITCHOVER, LARGE_OFF -> Kind.LARGE;
+            case MIXED_OFF -> Kind.MIXED;
+            default -> Kind.PLAIN;
+        };
     }
 
     String title() {
@@ -77,7 +105,7 @@ enum Row {
 
     /// Takes the measurement once on a healthy cluster, and returns a value for each figure.
     List<Double> measure(Site site, int primary, Duration idleAge) {
-        if (isLarge()) {
+        if (kind() == Kind.LARGE) {
             new Workloads(site).writeWithoutCheckpoint(primary);
         }
         Faults faults = new Faults(site, primary);
@@ -87,6 +115,7 @@ enum Row {
             case PGBENCH -> new Workloads(site).pgbench();
             case BACKEND_KILLED, LARGE_BACKEND_KILLED -> faults.backendKilled();
             case OFF, LARGE_OFF -> faults.hostOff();
+            case MIXED_OFF -> new MixedFailover(site, primary).measure();
             case OFF_DIRECT -> faults.hostOffAtPrimaryAddress();
             case OFF_STANDBY -> faults.standbysOff();
             case BUSY -> faults.busy();

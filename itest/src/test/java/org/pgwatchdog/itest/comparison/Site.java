@@ -20,6 +20,7 @@ import org.pgwatchdog.itest.net.TestHosts;
 import org.pgwatchdog.itest.net.WorkingDirectory;
 import org.pgwatchdog.itest.systemd.SystemdHost;
 import org.pgwatchdog.itest.systemd.VolatileDisk;
+import org.pgwatchdog.itest.workload.MixedWorkload;
 
 /// Three hosts `pg1` to `pg3` that run one [Product], and a client on the same switch. Hosts are numbered from 0.
 final class Site implements AutoCloseable {
@@ -48,6 +49,8 @@ final class Site implements AutoCloseable {
     private final Product product;
     private final Path root;
     private final boolean hasVolumes;
+    private final Optional<MixedWorkload> workload;
+    private boolean isAbandoned;
     private boolean allWaysOpen;
     private Optional<String> primaryAddress = Optional.empty();
     private final Map<Integer, WriteLimit> limits = new ConcurrentHashMap<>();
@@ -56,9 +59,12 @@ final class Site implements AutoCloseable {
     private final Map<Integer, SystemdHost> running = new ConcurrentHashMap<>();
 
     /// @param root the installed Debian, on top of which each host has its own disk
-    /// @param hasVolumes whether these disks are file systems with a [WriteLimit], which lose unsynced data with the power
-    Site(Product product, Path root, boolean hasVolumes) {
-        this.hasVolumes = hasVolumes;
+    Site(Product product, Path root, Row.Kind kind) {
+        this.hasVolumes = kind == Row.Kind.LARGE;
+        this.workload =
+                kind == Row.Kind.MIXED
+                        ? Optional.of(new MixedWorkload(network, APP))
+                        : Optional.empty();
         this.product = product;
         this.root = root;
     }
@@ -85,6 +91,21 @@ final class Site implements AutoCloseable {
         int primary = awaitHealth();
         sql(primary, "postgres", "CREATE USER %s PASSWORD '%s'".formatted(APP, PASSWORD)).orThrow();
         sql(primary, "postgres", "CREATE DATABASE %1$s OWNER %1$s".formatted(APP)).orThrow();
+        workload.ifPresent(mixed -> mixed.install(machine(primary)));
+    }
+
+    /// The workload for which the [Product] must configure the servers; empty if they keep their defaults.
+    Optional<MixedWorkload> workload() {
+        return workload;
+    }
+
+    /// Notes that a server has stayed behind or is damaged, so that no further run uses this cluster.
+    void abandon() {
+        isAbandoned = true;
+    }
+
+    boolean isAbandoned() {
+        return isAbandoned;
     }
 
     static String name(int host) {
@@ -207,6 +228,11 @@ final class Site implements AutoCloseable {
         return awaitPrimary(this::problem);
     }
 
+    /// Waits until exactly one of the running hosts has a primary, and returns that host.
+    int awaitOnlyPrimary() {
+        return awaitPrimary(_ -> Optional.empty());
+    }
+
     private int awaitPrimary(IntFunction<Optional<String>> problem) {
         AtomicInteger found = new AtomicInteger();
         Await.until(
@@ -238,16 +264,18 @@ final class Site implements AutoCloseable {
 
     private List<Integer> primaries() {
         return ALL.stream()
+                .filter(running::containsKey)
                 .filter(host ->
                         sql(host, "postgres", "SELECT pg_is_in_recovery()").output().equals("f\n"))
                 .toList();
     }
 
-    /// The last lines of the journals of the running hosts.
-    String journals() {
+    /// The last lines of the journals of the running hosts, and the logs of their servers.
+    String logs() {
         return running.values().stream()
-                .map(machine -> machine.run("journalctl", "-o", "short-precise", "-n", "2000"))
-                .map(Command::output)
+                .map(machine ->
+                        machine.run("journalctl", "-o", "short-precise", "-n", "2000").output()
+                                + machine.serverLogs())
                 .collect(Collectors.joining("\n"));
     }
 
@@ -257,6 +285,8 @@ final class Site implements AutoCloseable {
                 network) {
             limits.values().forEach(WriteLimit::close);
             running.values().forEach(SystemdHost::close);
+        } finally {
+            workload.ifPresent(MixedWorkload::close);
         }
     }
 }

@@ -2,7 +2,7 @@
 /// `bench/run cluster`, not a test. docs/development/benchmarks.md describes the method.
 ///
 /// [ClusterFigures] takes each [Row] on each [Product], and appends to [Results]. A [Site] consists of the hosts, [Writers] are
-/// the clients, and [Faults], [Workloads] and [IdleCost] make the measurements.
+/// the clients, and [Faults], [MixedFailover], [Workloads] and [IdleCost] make the measurements.
 @NullMarked
 package org.pgwatchdog.itest.comparison;
 

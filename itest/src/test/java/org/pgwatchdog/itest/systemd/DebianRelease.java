@@ -72,7 +72,7 @@ public enum DebianRelease {
         return root;
     }
 
-    private String codename() {
+    public String codename() {
         return name().toLowerCase(java.util.Locale.ROOT);
     }
 
