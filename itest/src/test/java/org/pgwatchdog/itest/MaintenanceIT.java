@@ -116,6 +116,12 @@ class MaintenanceIT extends ProcedureScenario {
         int old = cluster.primary();
         cluster.type(
                 old, "operate/logical-replication.md", "and let the applications write again:");
+        // The command's warnings come from the status, which can be older than the slot.
+        cluster.await(
+                "the new slot in the status",
+                () ->
+                        Optional.of(cluster.sh(1, "pgwatchdog status || :"))
+                                .filter(status -> !status.contains("logical")));
         assertThat(cluster.type(1, "pgwatchdog database switchover"))
                 .contains("would lose its logical replication slot reports");
         cluster.awaitStatus(status -> status.contains("retains WAL"));
