@@ -36,7 +36,10 @@ final class CutOff {
     void note(Duration now, Report own, int primary, Report report) {
         if (own.is(State.STANDBY) || own.has(Details.Flag.DISCONNECTED)) {
             int next = own.receiver().source();
-            boolean left = source == primary || (next == Receiver.NOBODY && !rejoins);
+            boolean left =
+                    own.has(Details.Flag.DISCONNECTED)
+                            || source == primary
+                            || (next == Receiver.NOBODY && !rejoins);
             if (next != source && next != primary && primary >= 0 && left) {
                 until = now.plus(LENGTH);
                 // An old primary that its host has started as a standby looks the same as one

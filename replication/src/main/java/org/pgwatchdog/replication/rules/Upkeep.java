@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.pgwatchdog.database.timeline.TimelineFiles;
 import org.pgwatchdog.replication.epoch.Promotions;
 import org.pgwatchdog.replication.report.ReplayTime;
 import org.pgwatchdog.replication.report.WalEnd;
@@ -211,7 +212,7 @@ public final class Upkeep {
                         progress.trouble(),
                         Rollback.ofPrimary(record, own, maintenance));
         if (!view.inTouch()
-                || (view.paused() && !order.exists())
+                || (view.paused() && !order.exists() && !isHeld(own))
                 || (own.trouble().code() == Code.DISK_BROKEN && !order.is(Order.COPY))) {
             order.endIfFutile(now, trouble);
             return Step.REST;
@@ -232,7 +233,9 @@ public final class Upkeep {
                                 own,
                                 served ? Optional.of(source) : Optional.empty(),
                                 history);
-        if (maintenance && !order.exists() && !MaintenanceMode.permits(step)) {
+        if (!order.exists()
+                && ((maintenance && !MaintenanceMode.permits(step))
+                        || (view.paused() && step != Step.FOLLOW))) {
             return Step.REST;
         }
         if (step == Step.DETACH) {
@@ -242,6 +245,11 @@ public final class Upkeep {
             order.endIfFutile(now, trouble);
         }
         return retries.permits(now, step) ? step : Step.REST;
+    }
+
+    /// A standby that has been kept from streaming would have reconnected by itself, so it may follow even during a pause.
+    private static boolean isHeld(Report own) {
+        return own.receiver().slot().equals(TimelineFiles.MISSING_SLOT);
     }
 
     /// Unreadable files remain the problem after a failed attempt to replace them, but the remedy is now that of the failure.

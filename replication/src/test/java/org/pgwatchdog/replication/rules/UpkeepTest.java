@@ -19,6 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.pgwatchdog.database.WalPosition;
+import org.pgwatchdog.database.timeline.TimelineFiles;
 import org.pgwatchdog.replication.rules.Details.Flag;
 import org.pgwatchdog.replication.rules.Report.State;
 import org.pgwatchdog.replication.rules.Trouble.Code;
@@ -65,6 +66,25 @@ final class UpkeepTest {
         upkeep = new Upkeep(1, new Upkeep.Means("s1", true, false));
         upkeep.maintenanceIs(true);
         assertThat(during(2, WELL)).containsExactly(Step.ATTACH);
+    }
+
+    @Test
+    void duringAPauseOnlyAStandbyThatIsHeldIsPointedAtThePrimary() {
+        view = new ClusterView(true, true, 0, Set.of(0, 1));
+        Report waiting = Reports.waiting(1, 2, 200, 0);
+        assertThat(during(20, waiting)).isEmpty();
+        upkeep = new Upkeep(1, new Upkeep.Means("s1", true, false));
+        var held =
+                new Report.Receiver(0, Report.Activity.ABSENT, TimelineFiles.MISSING_SLOT, false);
+        assertThat(during(20, waiting.with(held))).containsExactly(Step.FOLLOW);
+    }
+
+    @Test
+    void aStartingStandbyThatAFailoverHasDisconnectedStaysAwayFromTheOldPrimary() {
+        Report starting = down(1, State.STARTING, 2, 200);
+        during(1, Report.of(1, State.REPAIRING));
+        assertThat(during(5, starting)).containsExactly(Step.FOLLOW);
+        assertThat(during(20, Reports.flagged(Flag.DISCONNECTED, starting))).as("SAFETY").isEmpty();
     }
 
     @Test
