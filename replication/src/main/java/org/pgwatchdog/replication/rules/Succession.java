@@ -601,7 +601,9 @@ public final class Succession {
                 without instanceof Step.Promote
                         || without instanceof Step.CatchUp
                         || (waits && without instanceof Step.Attach);
-        if (suffices && isSlow) {
+        // Local commits are worth a slow promotion.
+        boolean proceeds = step instanceof Step.Promote || step instanceof Step.CatchUp;
+        if (suffices && isSlow && (keepsAllCommits || !proceeds)) {
             return without;
         }
         catchUpIsOptional = suffices && keepsAllCommits;
