@@ -21,7 +21,6 @@ import org.pgwatchdog.database.wal.WalFiles;
 /// Implements [TimelineFiles] for one server.
 record LaterTimelines(LocalServer server) implements TimelineFiles {
     private static final Pattern SLOT = Pattern.compile("(?is)\\s*primary_slot_name\\b.*");
-    private static final String MISSING_SLOT = "pgwatchdog_awaits_comparison";
 
     @Override
     public int newest() {

@@ -64,6 +64,9 @@ public final class LocalServer implements ServerControl {
     private static final Duration DISK_SLOW = Duration.ofMillis(500);
     private static final Duration DISK_MAX = Duration.ofSeconds(20);
 
+    /// From this version on, PostgreSQL applies a new `restore_command` without a restart.
+    private static final int RELOADS_RESTORE_COMMAND = 14;
+
     private final DataDirectory data;
     private final String name;
     private final Path stateDirectory;
@@ -386,7 +389,7 @@ public final class LocalServer implements ServerControl {
         // systemd or the fence may be starting the server too, with the same files.
         overrides.removeAllBut(StandbyStart.UNCHECKED_FORMER_PRIMARY);
         if (!StandbyStart.wasPrimary(data)) {
-            boolean _ = new RestoreCommand(data).guard();
+            new RestoreCommand(data).guardIfReadable();
         }
         overrides.add(StandbyStart.overrides(data));
         overrides.add(more);
@@ -472,11 +475,18 @@ public final class LocalServer implements ServerControl {
         }
     }
 
-    /// Takes its `restore_command` away until [#restoreArchiveAccess]. Before PostgreSQL 14, that would need a restart.
+    /// Takes its `restore_command` away until [#restoreArchiveAccess]. A backup or a rewound server keeps it, because it may
+    /// need the archive to start.
     @Override
     public void suspendArchiveAccess() throws IOException {
-        overrides.add(List.of(StartOverrides.NO_ARCHIVE));
-        data.reload();
+        if (!Files.exists(data.path().resolve("backup_label"))) {
+            overrides.add(
+                    List.of(
+                            data.version() < RELOADS_RESTORE_COMMAND
+                                    ? StartOverrides.GUARD_REFUSES
+                                    : StartOverrides.NO_ARCHIVE));
+            data.reload();
+        }
     }
 
     /// The text of [#notePromotion]; empty if there is none.

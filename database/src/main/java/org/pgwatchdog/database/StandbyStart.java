@@ -104,10 +104,12 @@ public final class StandbyStart {
 
     /// Removes the temporary lines of a start, and so gives the server its archive back, with the guard. It needs a reload afterwards.
     static void release(DataDirectory data) throws IOException {
-        if (data.role() != DataDirectory.Role.PRIMARY) {
-            boolean _ = new RestoreCommand(data).guard();
+        StartOverrides overrides = new StartOverrides(data);
+        // Without manage_replication there are no such lines, and nothing would remove the guard.
+        if (overrides.exist() && data.role() != DataDirectory.Role.PRIMARY) {
+            new RestoreCommand(data).guardIfReadable();
         }
-        new StartOverrides(data).removeAllBut(List.of());
+        overrides.removeAllBut(List.of());
     }
 
     /// The usual case, with two runs of `postgres` instead of six: it refuses a second recovery target beside the one given here.

@@ -9,6 +9,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.pgwatchdog.command.CommandOutcome;
 import org.pgwatchdog.command.time.TimeLimit;
+import org.pgwatchdog.database.archive.RestoreCommand;
 import org.pgwatchdog.database.programs.ServerSettings;
 import org.pgwatchdog.database.programs.ServerShell;
 
@@ -57,7 +58,7 @@ public final class WalArchive {
                 data.version() < FIRST_VERSION_WITH_LIBRARY
                         ? ""
                         : settings.value("archive_library"),
-                settings.value("restore_command"));
+                new RestoreCommand(data).configured());
     }
 
     /// Runs `archive_command` for a file in `pg_wal`. A failure of the command counts as success if the archive already has

@@ -157,14 +157,27 @@ prepare_standby() {
             override "$name = ''"
         fi
     done
-    # The standby would request the next segment, and so skip the beginning of a timeline that has abandoned its last record
-    # (SplitRecord). No server has this slot, and pgwatchdog replaces the line when it has compared the timelines.
+    if [ ! -e "$state/maintenance" ] && [ ! -e "$data/backup_label" ] && ! is_being_restarted && may_have_split_record &&
+        ! is_disabled; then
+        hold_streaming
+    fi
+}
+
+# Whether pgwatchdog has stopped this server in order to start it again (StopNote).
+is_being_restarted() {
+    cat "$state"/backend-*.restarting 2>/dev/null | grep -qxF "$data"
+}
+
+# The standby would request a later segment, and so skip the beginning of a timeline that has abandoned its last record
+# (SplitRecord). No server has this slot, and pgwatchdog replaces the line when it has compared the timelines (TimelineFiles).
+hold_streaming() {
     hold="primary_slot_name = 'pgwatchdog_awaits_comparison'"
-    if [ ! -e "$state/maintenance" ] && [ ! -e "$data/backup_label" ] && ends_with_full_segment && ! is_disabled &&
-        ! grep -qsxF "$hold" "$data/postgresql.auto.conf"; then
-        append "$data/postgresql.auto.conf" "$hold" || exit 1
-        # The archive could deliver that segment too. Earlier versions would need a restart to get the command back.
-        [ "$(cat "$data/PG_VERSION")" -lt 14 ] || override "restore_command = ''"
+    grep -qsxF "$hold" "$data/postgresql.auto.conf" || append "$data/postgresql.auto.conf" "$hold" || exit 1
+    # The archive could deliver that segment too.
+    if [ "$(cat "$data/PG_VERSION")" -ge 14 ]; then
+        override "restore_command = ''"
+    else
+        override "# pgwatchdog: the archive is suspended"
     fi
 }
 
@@ -174,8 +187,9 @@ has_page() {
     [ "$(integer_at "$1" $(($2 + 8)) 8)" = $(((0x${number%????????} << 32) + 0x${number#????????} * segment + $2)) ]
 }
 
-# Whether the WAL ends on the last page of a segment. Recycled files follow the written ones, so a bisection finds the last.
-ends_with_full_segment() {
+# Whether the WAL ends on the last page of a segment, or within a record from an earlier one. Recycled files follow the
+# written ones, so a bisection finds the last.
+may_have_split_record() {
     set -- "$data"/pg_wal/[0-9A-F]??????????????????????[0-9A-F]
     shift $(($# - 1))
     set -- "${1%????????????????}"????????????????
@@ -191,7 +205,9 @@ ends_with_full_segment() {
             count=$half
         fi
     done
-    has_page "$1" $((segment - page))
+    has_page "$1" 0 || return 1
+    remaining=$(integer_at "$1" 16 4)
+    has_page "$1" $((segment - page)) || ! has_page "$1" $((remaining / page * page))
 }
 
 # Prints the integer of $3 bytes at offset $2 of file $1.
@@ -289,7 +305,7 @@ choose_role() {
     if [ "${version%%.*}" -lt 12 ] || [ -e "$data/standby.signal" ] || [ -e "$data/recovery.signal" ]; then
         return 0
     fi
-    if cat "$state"/backend-*.restarting 2>/dev/null | grep -qxF "$data"; then
+    if is_being_restarted; then
         echo "pgwatchdog was restarting this server as a standby, so PostgreSQL starts as a standby"
         mark_standby "$data"
         return

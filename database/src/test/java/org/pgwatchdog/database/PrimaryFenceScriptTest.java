@@ -33,6 +33,7 @@ import org.pgwatchdog.database.files.StopNote;
 import org.pgwatchdog.database.process.Postmaster;
 import org.pgwatchdog.database.process.PreallocatedCalls;
 import org.pgwatchdog.database.process.ProcessStat;
+import org.pgwatchdog.database.timeline.TimelineFiles;
 import org.pgwatchdog.session.testing.PostgresServer;
 
 /// What `primary-fence.sh` does without a pgwatchdog.
@@ -323,6 +324,13 @@ class PrimaryFenceScriptTest {
         assertThat(auto).hasContent("primary_slot_name = 'pgwatchdog_1'");
 
         writeSegment(2, written, 128);
+        StopNote note = new StopNote(state, 1);
+        note.write(new DataDirectory(data));
+        beforeStart();
+        assertThat(auto)
+                .as("a restart by pgwatchdog")
+                .hasContent("primary_slot_name = 'pgwatchdog_1'");
+        note.remove();
         beforeStart();
         beforeStart();
 
@@ -331,10 +339,31 @@ class PrimaryFenceScriptTest {
                         "primary_slot_name = 'pgwatchdog_1'\nprimary_slot_name = 'pgwatchdog_awaits_comparison'\nrestore_command = ''");
     }
 
-    /// Writes the page headers of a segment of 1 MB. The pages after the written ones have the addresses of an earlier segment.
+    @Test
+    void soDoesOneWhoseWalEndsWithinARecordFromAnEarlierSegment() throws Exception {
+        StandbyStart.setManaged(state, true);
+        Files.writeString(data.resolve("PG_VERSION"), "13\n");
+        new DataDirectory(data).markStandby();
+        Files.createDirectory(data.resolve("pg_wal"));
+        writeSegment(1, 0, 128);
+        writeSegment(1, 1, 13);
+        beforeStart();
+        assertThat(data.resolve("postgresql.auto.conf")).doesNotExist();
+
+        writeSegment(1, 1, 12);
+        beforeStart();
+
+        assertThat(data.resolve("postgresql.auto.conf"))
+                .content()
+                .contains(TimelineFiles.MISSING_SLOT);
+        assertThat(data.resolve(StartOverrides.LIST)).hasContent(StartOverrides.GUARD_REFUSES);
+    }
+
+    /// Writes the page headers of a segment of 1 MB, which begins with the last 100,000 bytes of a record.
+    /// The pages after the written ones have the addresses of an earlier segment.
     private void writeSegment(int timeline, int number, int writtenPages) throws IOException {
         ByteBuffer segment = ByteBuffer.allocate(1 << 20).order(ByteOrder.nativeOrder());
-        segment.putInt(32, segment.capacity()).putInt(36, 8192);
+        segment.putInt(16, 100_000).putInt(32, segment.capacity()).putInt(36, 8192);
         for (int page = 0; page < 128; page++) {
             long start =
                     (page < writtenPages ? 1L << 32 : 0) + (0xF0L + number) * segment.capacity();

@@ -420,8 +420,7 @@ final class ManagedServer implements AutoCloseable {
     /// Keeps a standby from the archive until its replay has reached the next primary's timeline. It could otherwise follow an unverified
     /// successor, or read a segment of its own timeline that continues beyond the switch point.
     void suspendArchive() throws IOException {
-        if (local.isPresent() && local.get().data().version() >= RELOADS_RESTORE_COMMAND) {
-
+        if (local.isPresent()) {
             local.get().suspendArchiveAccess();
         }
     }

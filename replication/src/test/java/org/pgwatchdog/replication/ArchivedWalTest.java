@@ -8,7 +8,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.pgwatchdog.database.ConfigurationFiles;
-import org.pgwatchdog.replication.rules.Details;
 
 /// The archive delivers a segment that is shorter than a standby's own, or that continues beyond the switch point.
 @Execution(ExecutionMode.CONCURRENT)
@@ -111,6 +110,9 @@ final class ArchivedWalTest {
             assertThat(new ConfigurationFiles(trio.server(1)).parameters())
                     .containsEntry("restore_command", "false third");
 
+            trio.sh("sed -i '$s/third/fourth/' d1/postgresql.auto.conf; pg_ctl -D d1 reload");
+            awaitCommand(trio, 1, "fourth'\\'' &&");
+
             trio.sh("sed -i /^restore_command/d d1/postgresql.conf");
             trio.sql(1, "ALTER SYSTEM RESET restore_command; SELECT pg_reload_conf()");
             trio.until("no command", () -> trio.sql(1, "SHOW restore_command").isEmpty());
@@ -148,7 +150,7 @@ final class ArchivedWalTest {
             trio.sql(2, "SELECT pg_wal_replay_resume()");
 
             trio.awaitFollowing(2);
-            trio.until("the archive", () -> trio.report(2).has(Details.Flag.USES_ARCHIVE));
+            trio.until("the archive", () -> !trio.server(2).isArchiveSuspended());
             assertThat(trio.rows(2)).as(Trio.ROWS).isEqualTo("1,2");
             assertThat(trio.events).noneMatch(one -> one.contains("rewinding"));
         }

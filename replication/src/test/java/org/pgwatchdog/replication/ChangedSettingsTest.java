@@ -171,7 +171,7 @@ class ChangedSettingsTest {
                     "its restore_command",
                     () ->
                             !trio.sh("cat d" + standby + "/postgresql.auto.conf")
-                                    .contains("restore_command"));
+                                    .contains("restore_command = ''"));
         }
     }
 }

@@ -51,17 +51,20 @@ public record RestoreCommand(DataDirectory data) {
         }
     }
 
-    /// Gives a standby the guard for its current setting. A server whose configuration cannot be read keeps the guard that it has.
+    /// Like [#guard], before a start or a reload. If that fails, the server keeps the guard that it has until its supervisor tries again.
+    public void guardIfReadable() {
+        try {
+            boolean _ = guard();
+        } catch (IOException e) {
+            LOG.debug("could not guard {} in {}", NAME, data.path(), e);
+        }
+    }
+
+    /// Gives a standby the guard for its current setting.
     ///
     /// @return whether the server needs a reload
     public boolean guard() throws IOException {
-        String command;
-        try {
-            command = configured();
-        } catch (IOException e) {
-            LOG.debug("could not read {} in {}", NAME, data.path(), e);
-            return false;
-        }
+        String command = configured();
         if (command.isBlank()) {
             return removeGuard();
         }

@@ -26,6 +26,9 @@ public record StartOverrides(DataDirectory data) {
     /// With this line a standby does not use the WAL archive.
     public static final String NO_ARCHIVE = line("restore_command", "");
 
+    /// With this line the guard refuses every file. Unlike [#NO_ARCHIVE], it needs no restart on PostgreSQL 12 and 13.
+    public static final String GUARD_REFUSES = "# pgwatchdog: the archive is suspended";
+
     /// With these lines a standby replays only the WAL in its own `pg_wal`.
     public static final List<String> ISOLATION = List.of(line("primary_conninfo", ""), NO_ARCHIVE);
 
@@ -49,7 +52,7 @@ public record StartOverrides(DataDirectory data) {
 
     /// Whether the server is kept from the archive.
     public boolean suspendsArchive() throws IOException {
-        return read(LIST).contains(NO_ARCHIVE);
+        return read(LIST).stream().anyMatch(Set.of(NO_ARCHIVE, GUARD_REFUSES)::contains);
     }
 
     private static boolean isGuard(String line) {
@@ -68,7 +71,8 @@ public record StartOverrides(DataDirectory data) {
             List<String> before = read(HostFiles.AUTO);
             List<String> wanted = new ArrayList<>(guard.stream().toList());
             List<String> auto = new ArrayList<>(before);
-            auto.removeIf(StartOverrides::isGuard);
+            // A guard that the operator has edited is not listed, and so becomes a permanent line.
+            listed.stream().filter(StartOverrides::isGuard).forEach(line -> removeLast(auto, line));
             if (listed.contains(NO_ARCHIVE)) {
                 removeLast(auto, NO_ARCHIVE);
                 wanted.add(NO_ARCHIVE);
@@ -163,9 +167,10 @@ public record StartOverrides(DataDirectory data) {
         removeAllBut(ISOLATION);
     }
 
-    /// Removes all temporary lines except these and the guard.
+    /// Removes all temporary lines except these and the guard. [#GUARD_REFUSES] is treated like [#NO_ARCHIVE].
     public void removeAllBut(List<String> kept) throws IOException {
-        remove(line -> !kept.contains(line) && !isGuard(line));
+        remove(line ->
+                !kept.contains(line.equals(GUARD_REFUSES) ? NO_ARCHIVE : line) && !isGuard(line));
     }
 
     /// Removes all temporary lines, including the guard.

@@ -8,6 +8,9 @@ import org.pgwatchdog.database.WalPosition;
 
 /// The files of the timelines that a standby knows but has not reached. The methods block.
 public interface TimelineFiles {
+    /// The replication slot that a standby requests after [#holdStreaming].
+    String MISSING_SLOT = "pgwatchdog_awaits_comparison";
+
     /// Returns the highest timeline of which the server has a file.
     int newest();
 

@@ -30,6 +30,11 @@ refuse() {
     exit 1
 }
 
+# Before version 14, PostgreSQL would need a restart to apply an empty restore_command.
+if grep -qsxF "# pgwatchdog: the archive is suspended" pgwatchdog.overrides; then
+    refuse "this standby has not reached the primary's timeline yet"
+fi
+
 # History files do not change.
 [ ${#name} = 24 ] && [ -f "$own" ] && [ -f "$restored" ] || exit 0
 size=$(wc -c <"$own")
@@ -52,9 +57,13 @@ if [ $((next + page)) -lt "$size" ] && both_have_page "$next" && both_have_page 
     refuse "it contains other WAL than this standby's file"
 fi
 
-# A finished segment ends with a written page or, after a WAL switch, with zeros. So does an unfinished one of pg_receivewal.
+# pg_receivewal fills the rest of its unfinished segment with zeros.
+if cmp -s -i "$offset:0" -n $((size - offset)) "$restored" /dev/zero; then
+    refuse "this standby's file has at least as much WAL"
+fi
+
+# A finished segment ends with a written page or, after a WAL switch, with zeros.
 case $(integer_at $((size - page + 8)) 8) in
-    "$((start + size - page))") ;;
-    0) ! cmp -s -i "$offset:0" -n $((size - offset)) "$restored" /dev/zero || refuse "this standby's file has at least as much WAL" ;;
+    "$((start + size - page))" | 0) ;;
     *) refuse "it is a copy of an unfinished segment" ;;
 esac

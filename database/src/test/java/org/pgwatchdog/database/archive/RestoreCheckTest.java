@@ -53,6 +53,17 @@ final class RestoreCheckTest {
     }
 
     @Test
+    void aSegmentThatLacksOnlyAPartOfItsLastPageIsRefused() throws Exception {
+        assertThat(isUsed(WAL, walUpTo(SIZE - 4000, ZEROS))).as("SAFETY").isFalse();
+    }
+
+    @Test
+    void nothingIsUsedWhileTheArchiveIsSuspended() throws Exception {
+        Files.writeString(data.resolve(StartOverrides.LIST), StartOverrides.GUARD_REFUSES + "\n");
+        assertThat(isUsed(RECYCLED, WAL)).isFalse();
+    }
+
+    @Test
     void theWalOfAnotherServerWithTheSameTimelineIdIsRefused() throws Exception {
         assertThat(isUsed(walUpTo(END, RECYCLED), walUpTo(PAGE + 500, segment(START, 3))))
                 .as("SAFETY")
