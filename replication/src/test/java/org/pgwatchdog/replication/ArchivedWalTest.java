@@ -1,6 +1,7 @@
 package org.pgwatchdog.replication;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.util.List;
 import org.junit.jupiter.api.Tag;
@@ -93,6 +94,9 @@ final class ArchivedWalTest {
     @Test
     void theCheckFollowsTheOperatorsSetting() throws Exception {
         try (Trio trio = new Trio().form()) {
+            assumeTrue(
+                    trio.report(1).server().version() >= 14,
+                    "needs a restore_command that a reload changes");
             assertThat(trio.sql(1, "SHOW restore_command")).isEmpty();
             trio.sh(
                     "echo \"restore_command = 'echo ''first é'' >../fetched; false # %f'\" >>d1/postgresql.conf; pg_ctl -D d1 reload");

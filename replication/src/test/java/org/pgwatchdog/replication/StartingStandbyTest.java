@@ -1,6 +1,7 @@
 package org.pgwatchdog.replication;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -26,7 +27,7 @@ final class StartingStandbyTest {
 
             faults.failOver(1, "1,2");
 
-            trio.sql(trio.primary, "INSERT INTO written VALUES (3)");
+            awaitSynchronousStandby(trio);
         }
     }
 
@@ -44,7 +45,7 @@ final class StartingStandbyTest {
             faults.failOver(1, "1,2");
 
             assertThat(trio.primary).isEqualTo(2);
-            trio.sql(2, "INSERT INTO written VALUES (3)");
+            awaitSynchronousStandby(trio);
             faults.assertNoPanic();
         }
     }
@@ -83,10 +84,25 @@ final class StartingStandbyTest {
         }
     }
 
+    /// The supervisors are paused, so the failover itself must have reconnected the standby.
+    private static void awaitSynchronousStandby(Trio trio) throws Exception {
+        trio.until(
+                "a synchronous standby",
+                () ->
+                        !trio.sql(
+                                        trio.primary,
+                                        "SELECT 1 FROM pg_stat_replication WHERE sync_state = 'quorum'")
+                                .isEmpty());
+        trio.sql(trio.primary, "INSERT INTO written VALUES (3)");
+    }
+
     /// A standby opens for queries only when it knows all running subtransactions.
     private static void restartDuringSubtransactions(Faults faults, int... standbys)
             throws Exception {
         Trio trio = faults.trio();
+        assumeTrue(
+                trio.report(0).server().version() >= 13,
+                "needs a primary_conninfo that a reload changes");
         trio.openSubtransactions(0);
         trio.sql(0, "CHECKPOINT; SELECT pg_logical_emit_message(true, '', '')");
         for (int id : standbys) {
