@@ -66,6 +66,29 @@ final class SplitRecordTest {
         }
     }
 
+    /// The WAL receiver of recent minor releases waits for a source that is less than a segment behind, and SQL then shows that source's timeline.
+    @Test
+    void aStandbyThatWaitsForTheNewTimelineIsStillOnItsOwn() throws Exception {
+        try (Faults faults = new Faults(new Trio().form())) {
+            Trio trio = faults.trio();
+            losePrimaryWithinRecord(faults, 1);
+            trio.sql(1, "SELECT pg_promote()");
+            trio.sql(1, "INSERT INTO written VALUES (1)");
+            trio.sh(
+                    "sed -i -e 's/%d/%d/' d2/postgresql.auto.conf"
+                            .formatted(trio.plan().member(0).port(), trio.plan().member(1).port()));
+            trio.server(2).timelineFiles().holdStreaming();
+            trio.until("the history file", () -> trio.server(2).timelineFiles().hasHistory(2));
+
+            trio.primary = 1;
+            trio.paused = false;
+
+            trio.awaitFollowing(2);
+            trio.until(Trio.ROWS, () -> trio.rows(2).equals("1"));
+            faults.assertNoPanic();
+        }
+    }
+
     /// Its node has missed the failover, and its WAL receiver still waits for the old primary.
     @Test
     @Tag("night")

@@ -38,10 +38,16 @@ record DiskPosition(ServerControl server) {
             WalContents.Extent extent =
                     server.walContents().afterReplay(replayed, report.position().offset());
             Details details = verified(report.details(), extent);
+            // SQL attributes a split record to the timeline that the WAL receiver has requested.
+            WalPosition received =
+                    extent.split()
+                            ? new WalPosition(extent.end().timeline(), report.position().offset())
+                            : report.position();
+            WalPosition position = extent.end().compareTo(received) > 0 ? extent.end() : received;
             Report result =
-                    extent.end().compareTo(report.position()) > 0
-                            ? at(report, extent.end(), details.withHistory(extent.history()))
-                            : report.with(details);
+                    position.equals(report.position())
+                            ? report.with(details)
+                            : at(report, position, details.withHistory(extent.history()));
             return report.has(Flag.REPLAYS_FILES) ? with(result, Report.Activity.ABSENT) : result;
         } catch (IOException e) {
             LOG.debug("could not read the WAL of backend {}", report.backend(), e);

@@ -12,6 +12,7 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.pgwatchdog.database.WalPosition;
+import org.pgwatchdog.database.timeline.TimelineFiles;
 import org.pgwatchdog.replication.ReplicationPlan;
 import org.pgwatchdog.replication.report.LastCheckpoint;
 import org.pgwatchdog.replication.report.Measurements;
@@ -236,13 +237,7 @@ public final class StatusQueries {
                 new Report.Server(
                         (int) Column.VERSION.number(row),
                         Column.REPLAYED.number(row),
-                        new Report.Receiver(
-                                source,
-                                replaysFiles(row)
-                                        ? Report.Activity.BUSY
-                                        : Report.Activity.valueOf(Column.ACTIVITY.of(row)),
-                                slot,
-                                managed),
+                        new Report.Receiver(source, activity(row), slot, managed),
                         Column.SYNCHRONOUS_NAMES.of(row),
                         slots(Column.SLOTS.of(row))),
                 Trouble.NONE,
@@ -255,6 +250,16 @@ public final class StatusQueries {
 
     String lastReload() {
         return lastReload;
+    }
+
+    /// A WAL receiver that is held appears to stream at each attempt, until its source has refused the slot.
+    private static Report.Activity activity(List<String> row) {
+        if (replaysFiles(row)) {
+            return Report.Activity.BUSY;
+        }
+        Report.Activity shown = Report.Activity.valueOf(Column.ACTIVITY.of(row));
+        boolean isHeld = Column.SLOT.of(row).equals(TimelineFiles.MISSING_SLOT);
+        return isHeld && shown == Report.Activity.STREAMING ? Report.Activity.BUSY : shown;
     }
 
     private static boolean replaysFiles(List<String> row) {
