@@ -51,8 +51,8 @@ public final class Succession {
     /// than this many bytes.
     private static final long WORTH_WAITING = 1 << 20;
 
-    static final Comparator<Report> BY_LSN =
-            Comparator.comparingLong(one -> one.position().offset());
+    /// An incomplete record does not count. A standby shows it as received, but a server that has restarted does not.
+    static final Comparator<Report> BY_LSN = Comparator.comparingLong(WalEnd::reachable);
 
     private final Map<Integer, String> names;
     private final FailoverLimits limits;
