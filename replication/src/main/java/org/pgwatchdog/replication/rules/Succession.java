@@ -871,24 +871,30 @@ public final class Succession {
                 !failedSources.contains(furthest.backend())
                         && furthest.is(State.STANDBY)
                         && !WalEnd.isDamaged(furthest);
-        List<Report> candidates =
+        List<Report> able =
                 latest.stream()
                         .filter(one -> one.is(State.STANDBY) && one.backend() != wish.lost())
-                        .filter(one ->
-                                (view.isAttached(one.backend()) && isFit(one)) || isForced(one))
+                        .filter(one -> isFit(one) || isForced(one))
                         .filter(one ->
                                 needsNothingFrom(one, furthest)
                                         || (canCatchUp
                                                 && !one.has(Flag.RELOAD_FAILS)
                                                 && mayCatchUp(one)))
                         .toList();
-        Optional<Report> candidate =
-                new SuccessorRanking(wish, limits, planned, promoted, besideLeader)
-                        .best(candidates, furthest);
+        List<Report> candidates =
+                able.stream()
+                        .filter(one -> view.isAttached(one.backend()) || isForced(one))
+                        .toList();
+        var ranking = new SuccessorRanking(wish, limits, planned, promoted, besideLeader);
+        Optional<Report> candidate = ranking.best(candidates, furthest);
         if (candidate.isPresent() && !needsNothingFrom(candidate.get(), furthest)) {
             return new Step.CatchUp(candidate.get().backend(), furthest.backend());
         }
-        Report successor = candidate.orElse(furthest);
+        // A detached standby is the last resort. It catches up when it has been attached.
+        Report successor =
+                candidate
+                        .or(() -> ranking.best(able, furthest).filter(_ -> !isFit(furthest)))
+                        .orElse(furthest);
         int id = successor.backend();
         Optional<String> objection = objection(successor);
         if (objection.isPresent()) {
