@@ -11,6 +11,7 @@ import java.util.stream.IntStream;
 import org.pgwatchdog.database.Upstream;
 import org.pgwatchdog.database.WalPosition;
 import org.pgwatchdog.database.timeline.WalContents;
+import org.pgwatchdog.replication.report.WalEnd;
 import org.pgwatchdog.replication.rules.Report;
 import org.pgwatchdog.replication.sql.SqlSession;
 import org.pgwatchdog.session.SessionException;
@@ -26,7 +27,7 @@ public final class RealServers implements ComparedServers, AutoCloseable {
     private final List<SqlSession> sessions = new ArrayList<>();
     private final List<WalPosition> commits = new ArrayList<>();
 
-    /// As in the model, the archive keeps only history files, and replay does not read ahead.
+    /// As in the model, `archive_command` stores only history files, and replay does not read ahead.
     public RealServers(Path programs) throws Exception {
         trio =
                 new Trio(
@@ -92,6 +93,66 @@ public final class RealServers implements ComparedServers, AutoCloseable {
             case BREAK_ARCHIVE -> trio.sh("touch broken");
             case RESET_ALL -> trio.sql(id, "ALTER SYSTEM RESET ALL");
             case RELOAD -> trio.sql(id, "SELECT pg_reload_conf()");
+            case START -> start(id);
+            case CRASH_WITHIN_RECORD -> crashWithinRecord(id);
+            case WRITE_NEXT_SEGMENT ->
+                    trio.sql(
+                            id,
+                            "SELECT pg_switch_wal(); SELECT pg_logical_emit_message(false, '', ''); CHECKPOINT");
+            case TRUNCATE -> truncate(id);
+            case HOLD -> trio.server(id).timelineFiles().holdStreaming();
+            case ARCHIVE ->
+                    trio.sh(
+                            "cp d%d/pg_wal/%08X%016X copy; mv copy %2$08X%3$016X"
+                                    .formatted(
+                                            id,
+                                            commits.getLast().timeline(),
+                                            commits.getLast().offset() >> 20));
+            case SUSPEND_ARCHIVE -> trio.server(id).suspendArchiveAccess();
+            case OPEN_SUBTRANSACTIONS -> openSubtransactions(id);
+            case END_SUBTRANSACTIONS ->
+                    trio.sql(
+                            id,
+                            "SELECT pg_terminate_backend(pid, 10000) FROM pg_stat_activity WHERE wait_event = 'PgSleep'; CHECKPOINT");
+        }
+    }
+
+    private void start(int id) throws Exception {
+        trio.sh("pg_ctl -D d%1$d -W -l log%1$d start".formatted(id));
+    }
+
+    /// Without its WAL writer, a primary flushes only at the end of a segment.
+    private void crashWithinRecord(int id) throws Exception {
+        String writer =
+                trio.sql(id, "SELECT pid FROM pg_stat_activity WHERE backend_type = 'walwriter'");
+        trio.sh("kill -STOP " + writer);
+        trio.sql(id, "SELECT pg_logical_emit_message(false, '', repeat('x', 3 << 19))");
+        trio.sh(
+                "kill -HUP "
+                        + trio.sql(
+                                id, "SELECT string_agg(pid::text, ' ') FROM pg_stat_replication"));
+        long end = new Faults(trio).flushed(id);
+        await().atMost(Trio.PATIENCE)
+                .until(() ->
+                        IntStream.range(0, 3)
+                                .allMatch(one -> report(one).position().offset() >= end));
+        trio.sh(
+                "pid=$(head -1 d%d/postmaster.pid); kill -STOP $pid; kill -KILL %s; kill -QUIT $pid; kill -CONT $pid"
+                        .formatted(id, writer));
+    }
+
+    private void truncate(int id) throws Exception {
+        WalPosition end = WalEnd.positionAt(report(id), report(id).server().replayed());
+        boolean _ = trio.server(id).timelineFiles().stopAndTruncate(end);
+        start(id);
+    }
+
+    private void openSubtransactions(int id) throws Exception {
+        trio.openSubtransactions(id);
+        long end = new Faults(trio).flushed(id);
+        for (int standby : List.of(1, 2)) {
+            await().atMost(Trio.PATIENCE).until(() -> report(standby).server().replayed() >= end);
+            trio.sql(standby, "CHECKPOINT");
         }
     }
 
@@ -141,6 +202,15 @@ public final class RealServers implements ComparedServers, AutoCloseable {
     @Override
     public List<WalPosition> commits() {
         return commits;
+    }
+
+    @Override
+    public boolean hasPanicked() throws IOException {
+        try {
+            return new Faults(trio).serverLogs().contains("PANIC");
+        } catch (Exception e) {
+            throw new IOException(e);
+        }
     }
 
     @Override

@@ -27,7 +27,9 @@ final class Availability {
         /// Only a server that was promoted and then replaced has all commits. Its timeline is never continued automatically.
         ONLY_AN_ABANDONED_TIMELINE,
         /// The survivors have diverged from each other, and a record without epochs does not say which one the lost primary has followed.
-        DIVERGED_WITHOUT_EPOCHS
+        DIVERGED_WITHOUT_EPOCHS,
+        /// Only a server with priority 0 is on the latest timeline. A successor does not catch up across timelines.
+        ONLY_AN_INELIGIBLE_SERVER
     }
 
     /// Those that have kept clients waiting in this run.
@@ -141,6 +143,7 @@ final class Availability {
                         || (recorded.isPrimary()
                                 && recorded.answers()
                                 && world.databases.stream()
+                                        .filter(this::isEligible)
                                         .noneMatch(one -> one.streamsFrom(recorded.id)));
         return (isReadable(recorded) ? Optional.<Exemption>empty() : obstacleToReplacing(recorded))
                 .or(() ->
@@ -149,6 +152,15 @@ final class Availability {
                                         alone
                                                 && world.plan.synchronous()
                                                         == SynchronousMode.STRICT));
+    }
+
+    private boolean isEligible(SimPostgres server) {
+        return world.limits().isEligible(server.id);
+    }
+
+    private boolean isAloneOnItsTimeline(SimPostgres server) {
+        return readable()
+                .noneMatch(one -> one.id != server.id && one.branch.isOrFollows(server.branch));
     }
 
     private static boolean awaitsAnotherStart(SimPostgres server) {
@@ -169,6 +181,9 @@ final class Availability {
     private Optional<Exemption> obstacleToReplacing(SimPostgres recorded) {
         if (readable().noneMatch(this::hasRequiredWal)) {
             return Optional.of(Exemption.REQUIRED_WAL_IS_MISSING);
+        }
+        if (readable().anyMatch(one -> !isEligible(one) && isAloneOnItsTimeline(one))) {
+            return Optional.of(Exemption.ONLY_AN_INELIGIBLE_SERVER);
         }
         if (!world.checker.lastEpoch().isStored()
                 && readable().noneMatch(one -> one.branch.equals(recorded.branch))

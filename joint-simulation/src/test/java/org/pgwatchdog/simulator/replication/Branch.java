@@ -2,8 +2,13 @@ package org.pgwatchdog.simulator.replication;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import org.pgwatchdog.database.WalPosition;
 
 /// One timeline of the log, as one primary wrote it. Its records are numbered commits, so a log is a branch and a length.
@@ -25,6 +30,12 @@ final class Branch {
 
     /// The records that are not commits, such as a shutdown checkpoint.
     final Set<Long> otherRecords = new TreeSet<>();
+
+    /// The records that take several positions: for the position at which each begins, the one at which it ends.
+    private final NavigableMap<Long, Long> largeRecords = new TreeMap<>();
+
+    /// The same for the transactions with more subtransactions than a snapshot can list. An open one has no end.
+    private final NavigableMap<Long, Long> overflows = new TreeMap<>();
 
     /// Up to here its commits were confirmed by synchronous standbys and acknowledged to a client.
     long acknowledged;
@@ -83,6 +94,46 @@ final class Branch {
 
     boolean isCommit(long record) {
         return !at(record).otherRecords.contains(record);
+    }
+
+    void addLargeRecord(long start, long end) {
+        largeRecords.put(start, end);
+        LongStream.rangeClosed(start + 1, end).forEach(otherRecords::add);
+    }
+
+    /// The end of the last record that is complete at this position.
+    long lastRecordUpTo(long position) {
+        Map.Entry<Long, Long> large = at(position).largeRecords.lowerEntry(position);
+        return large != null && position < large.getValue() ? large.getKey() : position;
+    }
+
+    /// The end of the record that includes this position.
+    long endOfRecordAt(long position) {
+        Map.Entry<Long, Long> large = at(position).largeRecords.lowerEntry(position);
+        return large == null ? position : Math.max(position, large.getValue());
+    }
+
+    /// A transaction with many subtransactions is open from this record on, unless one is open already.
+    void openSubtransactions(long record) {
+        if (!overflowsAt(record)) {
+            overflows.put(record, Long.MAX_VALUE);
+        }
+    }
+
+    /// That transaction has ended with this record.
+    void closeSubtransactions(long record) {
+        overflows.replaceAll((_, end) -> Math.min(end, record));
+    }
+
+    /// Whether a snapshot at this record cannot list all running subtransactions.
+    boolean overflowsAt(long record) {
+        Map.Entry<Long, Long> open = at(record).overflows.floorEntry(record);
+        return open != null && record < open.getValue();
+    }
+
+    /// This branch and its ancestors, beginning with the latest.
+    List<Branch> lineage() {
+        return Stream.concat(Stream.of(this), ancestors.stream()).toList();
     }
 
     /// Whether this is that branch, or has grown out of it.

@@ -35,6 +35,7 @@ final class Checker {
     static final String TWO_WRITERS = "two servers accept writes";
     static final String FALSE_ALARM = "a server is wrongly taken for restored or cloned";
     static final String RELIES_ON_A_FORMER_MEMBER = "commits depend on a host that has no vote";
+    static final String PANIC = "a standby ends in a PANIC";
     static final String NOT_WELL = "not well after the faults";
     static final String SLOT_GROWS = "a slot grows without limit";
 
@@ -163,6 +164,12 @@ final class Checker {
         if (!source.has(database.branch, database.end) && !isTwin(database)) {
             replaysUncompared(database);
         }
+    }
+
+    void panicked(SimPostgres database) {
+        throw new Complaint(
+                PANIC,
+                "backend " + database.id + " lacks the first segment of its source's timeline");
     }
 
     void replaysUncompared(SimPostgres database) {
@@ -412,7 +419,9 @@ final class Checker {
 
     /// Whether the rules for restored and cloned servers must have no effect.
     boolean expectsNoAlarm() {
-        return world.plan.isManaged() && world.mutant == Mutant.NONE && !tampered;
+        return world.plan.isManaged()
+                && (world.mutant == Mutant.NONE || world.mutant.complaint.equals(FALSE_ALARM))
+                && !tampered;
     }
 
     /// The WAL bound must not change the course of a failover, except that it rules out the timeline of a lost successor.
@@ -571,6 +580,7 @@ final class Checker {
                 world.databases.stream()
                         .anyMatch(one ->
                                 one.streamsFrom(primary)
+                                        && world.limits().isEligible(one.id)
                                         && one.host.site.equals(database.host.site));
         ClusterRecord inEffect = recordInEffect();
         boolean isProtected = inEffect.primary() == primary && !inEffect.standbys().isEmpty();

@@ -28,9 +28,12 @@ public interface ComparedServers {
     /// The number of commits that are waiting for a standby.
     long waitingCommits(int server) throws IOException;
 
+    /// Whether any server has ended in a PANIC.
+    boolean hasPanicked() throws IOException;
+
     /// Describes what each server shows.
     default List<String> describe() throws IOException {
-        return List.of(describe(0), describe(1), describe(2));
+        return List.of(describe(0), describe(1), describe(2), hasPanicked() ? "PANIC" : "");
     }
 
     private String describe(int server) throws IOException {
@@ -38,14 +41,8 @@ public interface ComparedServers {
         if (!report.answers()) {
             return "down";
         }
-        String text =
-                "%s on timeline %d with %s"
-                        .formatted(
-                                report.state(),
-                                report.timeline(),
-                                commitsUpTo(report.position(), report.details().history()));
         if (report.is(Report.State.PRIMARY)) {
-            return text
+            return position(report, report.timeline())
                     + ", setting '"
                     + report.server().synchronousNames()
                     + "', waiting "
@@ -59,19 +56,34 @@ public interface ComparedServers {
                 (walContents(server).isIntact(replayed.offset(), disk.end()) ? "" : " damaged")
                         + (disk.damaged() && !report.has(Flag.REPLAY_PAUSED)
                                 ? " at the next record"
-                                : "");
-        return text
+                                : "")
+                        + (disk.split() ? " and a split record" : "");
+        // With a split record, only recent minor releases keep a WAL receiver that waits for the
+        // next
+        // segment, and SQL then shows the timeline that it has requested.
+        boolean mayWait = disk.split() && !report.receiver().streams();
+        return position(report, mayWait ? disk.end().timeline() : report.timeline())
                 + ", replayed %s, on disk %s%s, source %d, receiver %s, %s"
                         .formatted(
                                 commitsUpTo(replayed, report.details().history()),
                                 commitsUpTo(disk.end(), disk.history()),
                                 damage,
                                 report.receiver().source(),
-                                report.receiver().activity(),
+                                mayWait ? "not streaming" : report.receiver().activity(),
                                 report.details().flags().stream()
                                         .filter(FLAGS::contains)
                                         .sorted()
                                         .toList());
+    }
+
+    private String position(Report report, long timeline) {
+        return "%s on timeline %d with %s"
+                .formatted(
+                        report.state(),
+                        timeline,
+                        commitsUpTo(
+                                new WalPosition(timeline, report.position().offset()),
+                                report.details().history()));
     }
 
     private List<Integer> commitsUpTo(WalPosition end, List<WalPosition> history) {

@@ -104,8 +104,8 @@ final class Faults {
     }
 
     /// Adds [WalFaults] to the faults that [#begin] causes.
-    void includeWalFaults() {
-        walFaults = Optional.of(new WalFaults(world));
+    void includeWalFaults(WalFaults source) {
+        walFaults = Optional.of(source);
     }
 
     private void nextWalFault(WalFaults source) {
@@ -157,6 +157,12 @@ final class Faults {
                         }
                     });
         }
+    }
+
+    /// Fails a primary in one of three ways: its server crashes, its host loses power, or all hosts do.
+    void lose(SimPostgres primary) {
+        strikeIfActive(
+                world.chance.pick(List.of(Kind.CRASH, Kind.POWER_LOSS, Kind.BLACKOUT)), primary.id);
     }
 
     /// When the last fault so far ends.

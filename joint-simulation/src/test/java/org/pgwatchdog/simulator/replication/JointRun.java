@@ -171,7 +171,9 @@ final class JointRun {
         List<SimPostgres> running = world.databases.stream().filter(one -> !isOff(one.id)).toList();
         boolean mayWait =
                 world.plan.synchronous() == SynchronousMode.STRICT
-                        && running.stream().noneMatch(one -> one.streamsFrom(id));
+                        && running.stream()
+                                .noneMatch(one ->
+                                        one.streamsFrom(id) && world.limits().isEligible(one.id));
         if (!mayWait && world.now() - world.checker.acknowledgedAt() > 2 * STEP) {
             return Optional.of("backend " + id + " acknowledges no commits");
         }

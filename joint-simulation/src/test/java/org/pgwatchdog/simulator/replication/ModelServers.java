@@ -21,6 +21,8 @@ final class ModelServers implements ComparedServers {
     private final World world;
     private final List<WalPosition> commits = new ArrayList<>();
 
+    private boolean panicked;
+
     ModelServers(long seed) {
         world =
                 new World(
@@ -42,6 +44,7 @@ final class ModelServers implements ComparedServers {
         world.recoversSlowlyUntil = Long.MAX_VALUE;
         server(1).standby = true;
         server(2).standby = true;
+        world.databases.forEach(one -> one.restoreCommand.guard());
         Operation.parse("FOLLOW 1, FOLLOW 2, SWITCH_WAL 0, COMMIT 0").forEach(this::apply);
     }
 
@@ -74,11 +77,55 @@ final class ModelServers implements ComparedServers {
             case BREAK_ARCHIVE -> world.archiveFailsUntil = Long.MAX_VALUE;
             case RESET_ALL -> server.resetAll();
             case RELOAD -> server.reload();
+            case START -> server.start(true);
+            case CRASH_WITHIN_RECORD -> {
+                server.tail.begin(1);
+                settle();
+                server.crash();
+            }
+            case WRITE_NEXT_SEGMENT -> {
+                server.switchWal();
+                server.writeOtherRecord();
+            }
+            case TRUNCATE -> {
+                boolean _ =
+                        new SimFiles(server).stopAndTruncate(server.branch.positionOf(server.end));
+                server.start(true);
+            }
+            case HOLD -> new SimFiles(server).holdStreaming();
+            case ARCHIVE -> archive(server);
+            case SUSPEND_ARCHIVE -> {
+                server.restoreCommand.suspend(true);
+                server.reload();
+            }
+            case OPEN_SUBTRANSACTIONS -> {
+                server.branch.openSubtransactions(server.end);
+                world.databases.forEach(SimPostgres::writeCheckpoint);
+            }
+            case END_SUBTRANSACTIONS -> server.endSubtransactions();
         }
+        settle();
+    }
+
+    /// A PANIC is only a state to compare here.
+    private void settle() {
         for (int tick = 0; tick < 200; tick++) {
             world.cluster.runUntil(world.now() + 100);
-            world.databases.forEach(SimPostgres::tick);
+            try {
+                world.databases.forEach(SimPostgres::tick);
+            } catch (Checker.Complaint complaint) {
+                if (!complaint.getMessage().startsWith(Checker.PANIC)) {
+                    throw complaint;
+                }
+                panicked = true;
+            }
         }
+    }
+
+    private void archive(SimPostgres server) {
+        long commit = commits.getLast().offset() / Branch.RECORD_BYTES;
+        long endOfSegment = Math.ceilDiv(commit, Branch.SEGMENT) * Branch.SEGMENT;
+        world.archive.store(server.branch, Math.min(server.end, endOfSegment));
     }
 
     private static void restart(SimPostgres server, long target) {
@@ -145,12 +192,27 @@ final class ModelServers implements ComparedServers {
             case CUT_OFF -> standby && server.source >= 0;
             case FOLLOW -> standby && primary().filter(it -> it.id != server.source).isPresent();
             case PROMOTE -> standby && primary().isEmpty();
+            case START,
+                    CRASH_WITHIN_RECORD,
+                    WRITE_NEXT_SEGMENT,
+                    TRUNCATE,
+                    HOLD,
+                    ARCHIVE,
+                    SUSPEND_ARCHIVE,
+                    OPEN_SUBTRANSACTIONS,
+                    END_SUBTRANSACTIONS ->
+                    false;
         };
     }
 
     @Override
     public List<WalPosition> commits() {
         return commits;
+    }
+
+    @Override
+    public boolean hasPanicked() {
+        return panicked;
     }
 
     @Override

@@ -10,6 +10,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiPredicate;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
@@ -41,7 +42,8 @@ final class Mutations {
                         ofFailover(mutant),
                         ofRepairs(mutant),
                         ofRecord(mutant),
-                        ofVerification(mutant))
+                        ofVerification(mutant),
+                        ofWorkload(mutant))
                 .flatMap(List::stream)
                 .toList();
     }
@@ -240,6 +242,52 @@ final class Mutations {
                     List.of(returning("SynchronousKeeper.hasLost", false));
             default -> List.of();
         };
+    }
+
+    /// These mutants behave like release 0.3.0.
+    private static List<Hook> ofWorkload(Mutant mutant) {
+        return switch (mutant) {
+            case FOLLOWS_WITH_A_SPLIT_RECORD ->
+                    List.of(returning("rules.WalHistory.hasAbandonedRecordOf", false));
+            case RECONNECTS_WITH_A_SPLIT_RECORD ->
+                    List.of(skipping("StandbyActions.holdIfRecordIsSplit"));
+            case BELIEVES_THE_TIMELINE_OF_A_WAL_RECEIVER ->
+                    List.of(
+                            after(
+                                    "observation.DiskPosition.ofIdleStandby",
+                                    Mutations::keepLaterTimeline));
+            case RESTORES_BEFORE_THE_NEW_TIMELINE ->
+                    List.of(skipping("ManagedServer.suspendArchive"));
+            case COMPARES_ONLY_SERVERS_THAT_ANSWER ->
+                    List.of(returning("SilentStandby.cutOff", false));
+            case REQUIRES_UNCONFIRMED_WAL ->
+                    List.of(returning("rules.RequiredWal.reliesOnStandbys", false));
+            case CATCHES_UP_BEHIND_A_QUERY -> withoutReleaseBeforeCatchUp();
+            default -> List.of();
+        };
+    }
+
+    private static void keepLaterTimeline(HookedCall call) {
+        Report bySql = call.argument(Report.class);
+        Report read = (Report) call.result;
+        if (bySql.timeline() > read.timeline()) {
+            call.returns(bySql.with(read.details().withHistory(bySql.details().history())));
+        }
+    }
+
+    /// A promotion still releases the replay.
+    private static List<Hook> withoutReleaseBeforeCatchUp() {
+        var catchesUp = new AtomicBoolean();
+        return List.of(
+                before("ManagedServer.catchUpWith", _ -> catchesUp.set(true)),
+                before("Promoter.promote", _ -> catchesUp.set(false)),
+                before(
+                        "Promoter.releaseReplay",
+                        call -> {
+                            if (catchesUp.get()) {
+                                call.returns(false);
+                            }
+                        }));
     }
 
     private static Report without(Report report, Details.Flag flag) {

@@ -29,7 +29,23 @@ public record Operation(Kind kind, int server) {
         BREAK_ARCHIVE,
         /// `ALTER SYSTEM RESET ALL`.
         RESET_ALL,
-        RELOAD
+        RELOAD,
+        /// Starts a standby that has crashed, and does not wait for it to accept connections.
+        START,
+        /// Crashes a primary when it and its standbys have a record up to the end of a segment.
+        CRASH_WITHIN_RECORD,
+        /// Switches to the next segment, and writes a record there that is not a commit.
+        WRITE_NEXT_SEGMENT,
+        /// Restarts a standby without its incomplete record.
+        TRUNCATE,
+        /// Makes a standby request a replication slot that no server has.
+        HOLD,
+        /// Copies this server's segment with the last commit to the archive, whether it is finished or not.
+        ARCHIVE,
+        SUSPEND_ARCHIVE,
+        /// Opens a transaction with many subtransactions, and has all servers write a checkpoint or a restartpoint.
+        OPEN_SUBTRANSACTIONS,
+        END_SUBTRANSACTIONS
     }
 
     /// Reads a list such as `COMMIT 0, CRASH 0`.

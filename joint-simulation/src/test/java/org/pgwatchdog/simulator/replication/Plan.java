@@ -109,6 +109,21 @@ record Plan(
                 true);
     }
 
+    /// The same cluster with a WAL archive.
+    Plan withArchive() {
+        return new Plan(
+                size,
+                confirmations,
+                any,
+                listed,
+                fenced,
+                autoCopy,
+                true,
+                maxLoss,
+                synchronous,
+                standard);
+    }
+
     /// The same cluster with only its first hosts.
     Plan limitedTo(int count) {
         return new Plan(
@@ -134,11 +149,15 @@ record Plan(
     }
 
     FailoverLimits limits() {
+        return limits(Map.of());
+    }
+
+    FailoverLimits limits(Map<Integer, Integer> priorities) {
         return new FailoverLimits(
                 maxLoss * Branch.RECORD_BYTES,
                 Duration.ofSeconds(15),
                 synchronous,
-                Map.of(),
+                priorities,
                 isManaged() ? confirmations : 1);
     }
 

@@ -91,6 +91,39 @@ final class PostgresModelTest {
         compare("CUT_OFF 2, COMMIT 0, CRASH 0, PROMOTE 2, RESTART 1");
     }
 
+    @Test
+    void aStandbyWithASplitRecordWaitsForTheNextSegmentAndThenPanics() throws Exception {
+        compare("CRASH_WITHIN_RECORD 0, PROMOTE 1, FOLLOW 2, COMMIT 1, WRITE_NEXT_SEGMENT 1");
+    }
+
+    @Test
+    @Tag("night")
+    void aStandbyFollowsWhenItsSplitRecordHasBeenRemoved() throws Exception {
+        compare(
+                "CRASH_WITHIN_RECORD 0, PROMOTE 1, COMMIT 1, WRITE_NEXT_SEGMENT 1, TRUNCATE 2, FOLLOW 2, HOLD 2, COMMIT 1");
+    }
+
+    /// `RESET_ALL` removes the check from the `restore_command` of server 1.
+    @Test
+    void anUnfinishedSegmentReplacesACommitUnlessItIsChecked() throws Exception {
+        compare(
+                "RESET_ALL 1, ARCHIVE 0, COMMIT 0, CRASH 1, CRASH 0, START 1, RESTART 2, PROMOTE 2");
+    }
+
+    @Test
+    void aLateSegmentLeadsAStandbyBeyondTheSwitchPointUnlessItsArchiveIsSuspended()
+            throws Exception {
+        compare(
+                "CUT_OFF 1, CUT_OFF 2, COMMIT 0, SWITCH_WAL 0, CRASH 0, PROMOTE 1, SUSPEND_ARCHIVE 2, ARCHIVE 0, RESET_ALL 2, RELOAD 2");
+    }
+
+    @Test
+    void aStandbyThatStartsDuringSubtransactionsConfirmsCommitsButAcceptsNoConnections()
+            throws Exception {
+        compare(
+                "OPEN_SUBTRANSACTIONS 0, CRASH 1, CRASH 2, START 2, COMMIT 0, END_SUBTRANSACTIONS 0");
+    }
+
     static LongStream seeds() {
         return Seeds.of("conformance", 1);
     }

@@ -48,7 +48,7 @@ final class SimDaemon {
                                 world.plan
                                         .limitedTo(world.founders)
                                         .forReplication(world.slotsOnStandbys),
-                                world.plan.limits(),
+                                world.limits(),
                                 servers,
                                 new SimConnector(this),
                                 new SimNodeCluster(this)));

@@ -114,7 +114,20 @@ final class SimFence {
         } else if (!permitted && last != Last.UNLISTED && last != Last.REPLACED) {
             database.holdBack();
         }
+        if ((database.standby || last == Last.REPLACED) && endsWithFullSegment()) {
+            database.holdStreaming();
+        }
         database.start(last == Last.REPLACED);
+    }
+
+    /// The script cannot tell a split record from a complete one that ends on the last page of a segment.
+    private boolean endsWithFullSegment() {
+        boolean isFull =
+                world.hasSegments
+                        && database.end % Branch.SEGMENT == 0
+                        && database.branch.isCommit(database.end);
+        return (database.tail.isSplit() || isFull)
+                && world.mutant != Mutant.RECONNECTS_WITH_A_SPLIT_RECORD;
     }
 
     private boolean isSetBack() {

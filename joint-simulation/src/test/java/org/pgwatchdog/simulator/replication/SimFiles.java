@@ -19,8 +19,8 @@ import org.pgwatchdog.database.control.ServerFiles;
 import org.pgwatchdog.database.timeline.TimelineFiles;
 import org.pgwatchdog.database.timeline.WalContents;
 
-/// What the data directory of a [SimPostgres] shows. The model receives whole records, and keeps no recovery target timeline, so
-/// it never has the partial segments and unreachable timelines that [TimelineFiles] repairs.
+/// What the data directory of a [SimPostgres] shows. The model keeps no recovery target timeline, so it never has the partial first
+/// segments and unreachable timelines that [TimelineFiles] repairs.
 record SimFiles(SimPostgres server) implements ServerFiles, WalContents, TimelineFiles {
     private static final Path PATH = Path.of("/simulated");
 
@@ -82,7 +82,10 @@ record SimFiles(SimPostgres server) implements ServerFiles, WalContents, Timelin
 
     private Extent extent(boolean damaged) {
         return new Extent(
-                server.branch.positionOf(server.end), server.branch.ends(), damaged, false);
+                server.branch.positionOf(server.end),
+                server.branch.ends(),
+                damaged,
+                server.tail.isSplit());
     }
 
     @Override
@@ -124,12 +127,20 @@ record SimFiles(SimPostgres server) implements ServerFiles, WalContents, Timelin
 
     @Override
     public void holdStreaming() {
-        throw notSimulated();
+        server.holdStreaming();
+        server.reload();
     }
 
     @Override
     public boolean stopAndTruncate(WalPosition end) {
-        throw notSimulated();
+        server.stop();
+        server.awaitsRestart = true;
+        SimProcess.caller().ifPresent(daemon -> daemon.spend(100, 1300));
+        boolean endsThere = !server.runs() && server.branch.positionOf(server.end).equals(end);
+        if (endsThere) {
+            server.tail.remove();
+        }
+        return endsThere;
     }
 
     @Override

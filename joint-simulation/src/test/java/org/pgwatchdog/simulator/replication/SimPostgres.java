@@ -6,9 +6,11 @@ import java.util.Arrays;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.pgwatchdog.database.WalPosition;
+import org.pgwatchdog.database.timeline.TimelineFiles;
 import org.pgwatchdog.replication.report.LastCheckpoint;
 import org.pgwatchdog.replication.report.Measurements;
 import org.pgwatchdog.replication.rules.Details;
@@ -45,6 +47,8 @@ final class SimPostgres {
     final SortedMap<Integer, Long> slots = new TreeMap<>();
 
     final SimSynchronousCommit synchronous;
+    final SimWalTail tail;
+    final SimRestore restoreCommand;
 
     Phase phase = Phase.RUNNING;
     Branch branch;
@@ -84,6 +88,10 @@ final class SimPostgres {
     /// received new WAL.
     boolean overflowed;
 
+    /// Whether it has started from a restartpoint during such a transaction, and has not replayed the end of it. It streams and confirms
+    /// commits, but accepts no connections.
+    private boolean awaitsSnapshot;
+
     boolean checkpointDue;
     int source = Receiver.NOBODY;
 
@@ -95,6 +103,9 @@ final class SimPostgres {
 
     /// From then on it is suspended if it is a primary.
     long permittedUntil = Long.MAX_VALUE;
+
+    /// How often it has read its configuration.
+    int reloads;
 
     /// How often it has been started.
     int starts = 1;
@@ -112,7 +123,7 @@ final class SimPostgres {
     private boolean restored;
 
     private boolean wroteItsWal;
-    private boolean usesSlot;
+    private Slot slot = Slot.NONE;
     private boolean streaming;
     long checkpoint = end;
 
@@ -144,7 +155,7 @@ final class SimPostgres {
     private long received;
 
     private int sourceInFile = Receiver.NOBODY;
-    private boolean slotInFile;
+    private Slot slotInFile = Slot.NONE;
 
     /// The server to which its WAL receiver has last connected.
     private int connectedTo = Receiver.NOBODY;
@@ -155,6 +166,9 @@ final class SimPostgres {
     /// Whether its WAL receiver is connected to a primary that has no more WAL of this timeline, and waits for instructions.
     private boolean receiverIdles;
 
+    /// The timeline of a source for which its WAL receiver waits, because the source has not reached the requested segment.
+    private Optional<Branch> awaited = Optional.empty();
+
     private long answersFrom;
 
     private long promotedAt = Long.MAX_VALUE;
@@ -163,6 +177,14 @@ final class SimPostgres {
         RUNNING,
         STOPPED,
         CRASHED
+    }
+
+    /// What `primary_slot_name` names.
+    enum Slot {
+        NONE,
+        OWN,
+        /// A slot that no server has, which keeps the standby from streaming.
+        MISSING
     }
 
     /// A copy of the data directory.
@@ -175,7 +197,7 @@ final class SimPostgres {
             boolean standby,
             boolean isolated,
             int source,
-            boolean usesSlot,
+            Slot slot,
             Map<Integer, Long> slots,
             String synchronousNames) {}
 
@@ -184,6 +206,8 @@ final class SimPostgres {
         this.host = host;
         this.id = host.id;
         this.branch = branch;
+        this.tail = new SimWalTail(world, this);
+        this.restoreCommand = new SimRestore(world, this);
         this.synchronous =
                 new SimSynchronousCommit(
                         world,
@@ -197,7 +221,7 @@ final class SimPostgres {
     boolean answers() {
         return phase == Phase.RUNNING
                 && world.now() >= answersFrom
-                && !(standby && overflowed)
+                && !(standby && (overflowed || awaitsSnapshot))
                 && !isSuspended();
     }
 
@@ -208,6 +232,15 @@ final class SimPostgres {
     /// The end of its WAL as SQL and its WAL senders see it. After a restart, that excludes the unreplayed WAL.
     long position() {
         return Math.max(received, replayed);
+    }
+
+    /// The position up to which its WAL senders can send, which can be within a record.
+    long sendsUpTo() {
+        return showsTail() && validEnd() == end ? tail.end() : Math.min(position(), validEnd());
+    }
+
+    private boolean showsTail() {
+        return tail.exists() && (!standby || received == end);
     }
 
     /// The last record before any damage.
@@ -226,7 +259,7 @@ final class SimPostgres {
 
     boolean isSlotActive(int consumer) {
         SimPostgres other = world.databases.get(consumer);
-        return other.streamsFrom(id) && other.usesSlot;
+        return other.streamsFrom(id) && other.slot == Slot.OWN;
     }
 
     boolean isSuspended() {
@@ -294,8 +327,14 @@ final class SimPostgres {
                         world.now() < replaysSlowlyUntil
                                 ? world.chance.below(4) / 3
                                 : world.chance.below(12);
-                replayed = Math.min(Math.min(validEnd(), recoveryTarget), replayed + records);
+                restoreCommand.fetch();
+                replayed =
+                        Math.min(
+                                Math.min(validEnd(), recoveryTarget),
+                                branch.endOfRecordAt(replayed + records));
+                awaitsSnapshot &= branch.overflowsAt(replayed);
                 streaming &= !sourceChanged;
+                restoreCommand.fetch();
             }
             receive();
             if (world.now() >= promotedAt && (waitsForWal() || replayed >= recoveryTarget)) {
@@ -303,6 +342,9 @@ final class SimPostgres {
             }
         } else if (world.now() >= stalledUntil && answers() && world.cluster.hasClients(this)) {
             commit();
+        }
+        if (isPrimary()) {
+            world.archive.archiveFrom(this);
         }
         if (world.chance.below(50) == 0 && !(standby && world.now() < world.recoversSlowlyUntil)) {
             writeCheckpoint();
@@ -318,17 +360,27 @@ final class SimPostgres {
 
     /// Appends commit records to the WAL of a primary.
     void write(long commits) {
+        tail.finish();
         branch.writtenAt = commits > 0 ? world.now() : branch.writtenAt;
         end += commits;
         replayed = end;
     }
 
-    private void writeOtherRecord() {
+    void writeOtherRecord() {
         write(1);
         branch.otherRecords.add(end);
     }
 
+    /// Ends a transaction with many subtransactions, if a primary has one.
+    void endSubtransactions() {
+        if (branch.overflowsAt(end)) {
+            writeOtherRecord();
+            branch.closeSubtransactions(end);
+        }
+    }
+
     void switchWal() {
+        tail.finish();
         while (end % Branch.SEGMENT != 0) {
             writeOtherRecord();
         }
@@ -349,6 +401,9 @@ final class SimPostgres {
             }
             Arrays.sort(confirmed);
             world.checker.acknowledged(this, confirmed[confirmed.length - plan.confirmations()]);
+        }
+        if (tail.exists()) {
+            return;
         }
         if (plan.confirmations() == 0
                 || world.commitsLocally
@@ -392,8 +447,17 @@ final class SimPostgres {
                         && (ahead || from.has(branch, end))
                         && from.synchronous.cloned != id
                         && end >= from.oldest
-                        && (!usesSlot || from.slots.containsKey(id));
+                        && !tail.isAheadOf(from)
+                        && findsSlotOn(from);
         receiverIdles = !streaming && connects && isAcceptedDespiteDivergence(from);
+        awaited =
+                Optional.of(from.branch)
+                        .filter(_ -> connects && from.has(branch, end) && tail.waitsFor(from));
+        if (awaited.isPresent()) {
+            received = end;
+            connectsFrom = world.now() + 1000;
+            return;
+        }
         if (!streaming) {
             if (receiverIdles) {
                 from.synchronous.reportOnce(this);
@@ -406,15 +470,24 @@ final class SimPostgres {
         if (ahead || world.now() < receivesFrom) {
             return;
         }
-        long available = Math.max(end, Math.min(from.position(), from.validEnd()));
-        end = Math.min(available, end + world.chance.below(host.isSlow() ? 2 : 10));
+        tail.receive(from, world.chance.below(host.isSlow() ? 2 : 10));
         received = end;
-        branch = from.branch.at(end);
         overflowed = false;
         wroteItsWal = false;
-        if (usesSlot) {
+        if (slot == Slot.OWN) {
             from.slots.put(id, end);
         }
+    }
+
+    private boolean findsSlotOn(SimPostgres from) {
+        return slot == Slot.NONE || (slot == Slot.OWN && from.slots.containsKey(id));
+    }
+
+    /// The archive has replaced the WAL that followed this record.
+    void forgetWalAfter(long record) {
+        replayed = Math.min(replayed, record);
+        received = Math.min(received, record);
+        checkpoint = Math.min(checkpoint, record);
     }
 
     /// A WAL sender compares only the start of the requested segment with the switch point.
@@ -422,7 +495,7 @@ final class SimPostgres {
         long start = (replayed - replayed % Branch.SEGMENT) * RECORD_BYTES;
         return from.isPrimary()
                 && !from.has(branch, end)
-                && (!usesSlot || from.slots.containsKey(id))
+                && findsSlotOn(from)
                 && from.branch.ends().stream()
                         .anyMatch(it -> it.timeline() == branch.number && it.offset() >= start);
     }
@@ -445,13 +518,21 @@ final class SimPostgres {
         if (isolated) {
             isolated = false;
             wroteItsWal = false;
+            restoreCommand.suspend(false);
+            boolean _ = restoreCommand.guard();
+            restoreCommand.reload();
         }
+    }
+
+    /// Names a slot that no server has, until it gets a source again. The caller reloads.
+    void holdStreaming() {
+        slotInFile = Slot.MISSING;
     }
 
     /// Changes `primary_conninfo` and reloads.
     void configureSource(int other, boolean withSlot) {
         sourceInFile = other;
-        slotInFile = withSlot;
+        slotInFile = withSlot ? Slot.OWN : Slot.NONE;
         reload();
         if (other < 0) {
             world.checker.cutOff(this);
@@ -461,16 +542,20 @@ final class SimPostgres {
     /// `ALTER SYSTEM RESET ALL`, without a reload.
     void resetAll() {
         sourceInFile = Receiver.NOBODY;
-        slotInFile = false;
+        slotInFile = Slot.NONE;
+        restoreCommand.resetAll();
         synchronous.inFile = "";
     }
 
     void reload() {
         if (!isMisconfigured()) {
-            sourceChanged |= source != sourceInFile || usesSlot != slotInFile;
+            sourceChanged |= source != sourceInFile || slot != slotInFile;
             streaming &= !(sourceChanged && waitsForWal());
+            awaited = awaited.filter(_ -> !sourceChanged);
             source = sourceInFile;
-            usesSlot = slotInFile;
+            slot = slotInFile;
+            reloads++;
+            restoreCommand.reload();
             connectsFrom = 0;
             synchronous.reload();
         }
@@ -478,6 +563,7 @@ final class SimPostgres {
 
     /// Terminates its WAL receiver.
     void disconnect() {
+        awaited = Optional.empty();
         receiverIdles = false;
         streaming = false;
     }
@@ -527,6 +613,9 @@ final class SimPostgres {
     private void branchOff() {
         end = replayed;
         received = 0;
+        tail.remove();
+        awaitsSnapshot = false;
+        awaited = Optional.empty();
         invalidRecord = NEVER;
         recoveryTarget = NEVER;
         newestKnown = Math.max(newestKnown, reservedTimeline);
@@ -574,12 +663,14 @@ final class SimPostgres {
             return;
         }
         if (!standby) {
+            endSubtransactions();
             writeOtherRecord();
             for (SimPostgres other : world.databases) {
-                if (other.streamsFrom(id) && other.canReceiveFrom(this)) {
-                    other.end = end;
+                if (other.streamsFrom(id)
+                        && other.canReceiveFrom(this)
+                        && !(other.tail.isSplit() && other.tail.isAbandonedBy(branch))) {
+                    other.tail.extendTo(branch, end);
                     other.received = end;
-                    other.branch = branch;
                 }
             }
         }
@@ -596,26 +687,17 @@ final class SimPostgres {
         paused = false;
         received = 0;
         reservedTimeline = 0;
+        restoreCommand.closeSegment();
     }
 
     /// Starts it unless it cannot, and says whether it runs.
     boolean start(boolean asStandby) {
-        return start(asStandby, true);
-    }
-
-    /// Starts it as pgwatchdog does, which tries again without the archive.
-    boolean startAsStandby() {
-        recoveryTarget = NEVER;
-        return start(true, true) || start(true, false);
-    }
-
-    private boolean start(boolean asStandby, boolean withArchive) {
         if ((phase == Phase.STOPPED || phase == Phase.CRASHED) && !damaged) {
             if (asStandby) {
                 markStandby();
             }
             hasClients &= !standby;
-            if (!diskFull && !isMisconfigured() && !(withArchive && refusesArchivedTimeline())) {
+            if (!diskFull && !isMisconfigured() && !refusesArchivedTimeline()) {
                 awaitsRestart = false;
                 starts++;
                 if (restored && !standby) {
@@ -625,7 +707,13 @@ final class SimPostgres {
                 reload();
                 synchronous.restart();
                 phase = Phase.RUNNING;
-                replayed = standby ? Math.max(checkpoint, replayed - 100) : end;
+                if (!standby) {
+                    tail.finish();
+                    endSubtransactions();
+                }
+                replayed =
+                        standby ? branch.lastRecordUpTo(Math.max(checkpoint, replayed - 100)) : end;
+                awaitsSnapshot = standby && branch.overflowsAt(checkpoint);
                 replaysSlowlyUntil =
                         Math.max(
                                 replaysSlowlyUntil,
@@ -637,6 +725,18 @@ final class SimPostgres {
             }
         }
         return phase == Phase.RUNNING;
+    }
+
+    /// Starts it as pgwatchdog does, which tries again without the archive.
+    boolean startAsStandby() {
+        recoveryTarget = NEVER;
+        if (standby && !isolated) {
+            boolean _ = restoreCommand.guard();
+        }
+        if (!start(true) && refusesArchivedTimeline()) {
+            restoreCommand.suspend(true);
+        }
+        return start(true);
     }
 
     /// Has a former primary start as a standby that fencing may resume.
@@ -654,7 +754,7 @@ final class SimPostgres {
     /// A standby heads for the latest timeline in the archive. It refuses to start if it has written data pages beyond that timeline's
     /// switch point, which the model does only at a restartpoint. The control file of a former primary does not show how far its data pages have come.
     private boolean refusesArchivedTimeline() {
-        if (!standby || isolated || world.archived.isEmpty()) {
+        if (!standby || isolated || restoreCommand.isSuspended() || world.archived.isEmpty()) {
             return false;
         }
         Branch latest = world.archived.getLast();
@@ -672,6 +772,8 @@ final class SimPostgres {
         end = branch.equals(backup.branch) ? Math.max(end, backup.end) : backup.end;
         branch = backup.branch;
         checkpoint = backup.checkpoint;
+        tail.remove();
+        restoreCommand.forget();
         oldest = checkpoint;
         invalidRecord = NEVER;
         newestKnown = branch.number;
@@ -697,7 +799,7 @@ final class SimPostgres {
                 standby,
                 isolated,
                 source,
-                usesSlot,
+                slot,
                 Map.copyOf(slots),
                 synchronous.running);
     }
@@ -715,7 +817,8 @@ final class SimPostgres {
         isolated = backup.isolated;
         wroteItsWal = isolated;
         sourceInFile = backup.source;
-        slotInFile = backup.usesSlot;
+        slotInFile = backup.slot;
+        tail.remove();
         invalidRecord = NEVER;
         slots.clear();
         slots.putAll(backup.slots);
@@ -739,30 +842,38 @@ final class SimPostgres {
         Activity activity =
                 streaming
                         ? Activity.STREAMING
-                        : (replaysFiles() || receiverIdles) ? Activity.BUSY : Activity.ABSENT;
+                        : (replaysFiles() || receiverIdles || awaited.isPresent())
+                                ? Activity.BUSY
+                                : Activity.ABSENT;
         Receiver receiver =
                 standby
                         ? new Receiver(
                                 isolated ? Receiver.NOBODY : source,
                                 activity,
-                                usesSlot ? Slots.of(id) : "",
-                                usesSlot && !isolated)
+                                switch (slot) {
+                                    case NONE -> "";
+                                    case OWN -> Slots.of(id);
+                                    case MISSING -> TimelineFiles.MISSING_SLOT;
+                                },
+                                slot == Slot.OWN && !isolated)
                         : Receiver.NONE;
         long position = position();
         List<Report.Slot> kept =
                 slots.entrySet().stream()
-                        .map(slot ->
+                        .map(one ->
                                 new Report.Slot(
-                                        Slots.of(slot.getKey()),
-                                        isSlotActive(slot.getKey()),
-                                        Math.max(0, position - slot.getValue()) * RECORD_BYTES,
+                                        Slots.of(one.getKey()),
+                                        isSlotActive(one.getKey()),
+                                        Math.max(0, position - one.getValue()) * RECORD_BYTES,
                                         false))
                         .toList();
         return new Report(
                 id,
                 standby ? State.STANDBY : State.PRIMARY,
                 SYSTEM_ID,
-                branch.positionOf(position),
+                showsTail()
+                        ? new WalPosition(awaited.orElse(branch).number, tail.lsn())
+                        : branch.positionOf(position),
                 new Report.Server(
                         VERSION, replayed * RECORD_BYTES, receiver, synchronous.running, kept),
                 Trouble.NONE,
@@ -779,7 +890,7 @@ final class SimPostgres {
         flags.put(Flag.REPLAY_PAUSED, isPaused());
         flags.put(Flag.REPLAYS_FILES, replaysFiles());
         flags.put(Flag.RECOVERY_TARGET, standby && recoveryTarget != NEVER);
-        flags.put(Flag.USES_ARCHIVE, standby && !isolated && world.plan.archive());
+        flags.put(Flag.USES_ARCHIVE, restoreCommand.isInUse());
         flags.put(Flag.RELOAD_FAILS, isMisconfigured());
         flags.put(Flag.WRITING_WAL, !standby && world.now() < stalledUntil);
         flags.put(Flag.CHECKPOINT_DUE, !standby && checkpointDue);
@@ -787,7 +898,7 @@ final class SimPostgres {
         flags.put(Flag.COMMITS_LOCALLY, world.commitsLocally);
         flags.values().removeIf(set -> !set);
         return new Details(
-                        branch.at(position()).ends(),
+                        awaited.orElse(branch.at(position())).ends(),
                         isolated ? Receiver.NOBODY : source,
                         List.copyOf(flags.keySet()),
                         Map.of("max_connections", Long.toString(MAX_CONNECTIONS)),

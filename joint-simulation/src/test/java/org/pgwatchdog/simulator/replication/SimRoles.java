@@ -133,11 +133,7 @@ final class SimRoles {
                         .toList();
         Forecast forecast =
                 Rehearsal.forecast(
-                        world.plan.names(),
-                        world.plan.limits(),
-                        node.view(),
-                        reports,
-                        host.record());
+                        world.plan.names(), world.limits(), node.view(), reports, host.record());
         return world.mutant == Mutant.PREDICTS_WITHOUT_FINDINGS
                 ? forecast
                 : evidence.applyTo(forecast);

@@ -131,6 +131,7 @@ record SimServerControl(SimDaemon daemon, SimPostgres server) implements ServerC
     @Override
     public void restartWithoutArchive() throws IOException {
         stop();
+        server.restoreCommand.suspend(true);
         start(false);
     }
 
@@ -171,24 +172,34 @@ record SimServerControl(SimDaemon daemon, SimPostgres server) implements ServerC
         server.heldBack = false;
     }
 
-    /// A running standby of the model reads no WAL from the archive.
     @Override
     public void suspendArchiveAccess() throws IOException {
         writeFile();
+        server.restoreCommand.suspend(true);
+        server.reload();
     }
 
     @Override
     public void restoreArchiveAccess() {
         server.endIsolation();
+        if (server.restoreCommand.isSuspended()) {
+            server.restoreCommand.suspend(false);
+            boolean _ = server.restoreCommand.guard();
+            server.reload();
+        }
     }
 
     @Override
     public boolean isArchiveSuspended() {
-        return server.isolated;
+        return server.isolated || server.restoreCommand.isSuspended();
     }
 
     @Override
-    public void guardArchive() {}
+    public void guardArchive() {
+        if (server.restoreCommand.guard()) {
+            server.reload();
+        }
+    }
 
     @Override
     public void manageSynchronousStandbys(String setting) throws IOException {
@@ -234,7 +245,7 @@ record SimServerControl(SimDaemon daemon, SimPostgres server) implements ServerC
 
     @Override
     public boolean acceptsPromotion() {
-        return runs() && server.standby && server.waitsForWal();
+        return runs() && server.standby && (!server.isolated || server.waitsForWal());
     }
 
     @Override

@@ -83,7 +83,7 @@ record SimSession(SimDaemon daemon, SimPostgres server) implements ServerSession
 
     @Override
     public String lastReload() {
-        return "";
+        return Integer.toString(server.reloads);
     }
 
     @Override

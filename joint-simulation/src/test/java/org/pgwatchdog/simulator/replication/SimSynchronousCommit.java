@@ -95,10 +95,14 @@ final class SimSynchronousCommit {
 
     /// A WAL receiver reports its replay position as flushed, and disconnects. The primary cannot tell whose WAL that is.
     void reportOnce(SimPostgres standby) {
+        confirm(standby, standby.replayed);
+    }
+
+    /// A standby confirms this position although it lacks the primary's WAL before it.
+    void confirm(SimPostgres standby, long record) {
         if (count == 1 && SynchronousStandbys.of(running).includes(Plan.nameOf(standby.id))) {
-            released = Math.max(released, standby.replayed);
-            world.log(
-                    "the diverged backend " + standby.id + " confirms record " + standby.replayed);
+            released = Math.max(released, record);
+            world.log("the diverged backend " + standby.id + " confirms record " + record);
         }
     }
 
@@ -117,7 +121,8 @@ final class SimSynchronousCommit {
                         .skip(count - 1)
                         .findFirst()
                         .orElse(0L);
-        released = Math.max(released, confirmed / Branch.RECORD_BYTES);
+        released =
+                Math.max(released, database.branch.lastRecordUpTo(confirmed / Branch.RECORD_BYTES));
         return commitsWait ? Math.min(released, database.end) : database.end;
     }
 
@@ -132,7 +137,9 @@ final class SimSynchronousCommit {
                 name,
                 true,
                 confirms[name],
-                wal.end * Branch.RECORD_BYTES,
+                wal.tail.isAbandonedBy(database.branch)
+                        ? wal.end * Branch.RECORD_BYTES
+                        : wal.tail.lsn(),
                 name == cloned && !cloneReplays ? -1 : wal.replayed * Branch.RECORD_BYTES,
                 wal.id + " port " + wal.connections);
     }
@@ -145,7 +152,7 @@ final class SimSynchronousCommit {
         takeUp();
         return new Confirmations(
                 database.branch.number,
-                database.end * Branch.RECORD_BYTES,
+                database.tail.lsn(),
                 running,
                 isCheckpointerBusy(),
                 senders().toList(),

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
+import org.pgwatchdog.replication.rules.FailoverLimits;
 import org.pgwatchdog.simulator.Prng;
 import org.pgwatchdog.simulator.VirtualScheduler;
 
@@ -46,6 +47,12 @@ final class World {
     /// Whether the members can change; set before the run begins.
     boolean changesMembers;
 
+    /// Whether the archive gets the segments of each primary, and not only the history files; set before the run begins.
+    boolean hasSegments;
+
+    /// `backend_failover_priority`, where it is not the default; set before the run begins.
+    Map<Integer, Integer> priorities = Map.of();
+
     /// The number of hosts with which the cluster begins; set before the run begins.
     int founders;
 
@@ -58,6 +65,7 @@ final class World {
     /// The timelines whose history files are in the WAL archive, in the order of their numbers.
     final List<Branch> archived = new ArrayList<>();
 
+    final SimArchive archive = new SimArchive(this);
     final JointWatchdogs cluster;
     final Faults faults;
     final Checker checker;
@@ -96,8 +104,19 @@ final class World {
     /// The world of a [JointRun] on three hosts with [WalFaults].
     static World withWalFaults(long seed, Mutant mutant) {
         var world = new World(seed, mutant, chance -> Plan.drawJoint(chance, 3));
-        world.faults.includeWalFaults();
+        world.faults.includeWalFaults(WalFaults.ofReplay(world));
         world.primaryOnly = true;
+        return world;
+    }
+
+    /// The same with segments in the archive, and with the faults that arise from a workload. In every fourth run, the last backend is never
+    /// promoted.
+    static World withWorkloadFaults(long seed, Mutant mutant) {
+        var world = new World(seed, mutant, chance -> Plan.drawJoint(chance, 3));
+        world.faults.includeWalFaults(WalFaults.ofWorkload(world));
+        world.primaryOnly = true;
+        world.hasSegments = true;
+        world.priorities = seed % 4 == 3 ? Map.of(2, 0) : Map.of();
         return world;
     }
 
@@ -192,6 +211,10 @@ final class World {
     /// When it could last be reached as a primary.
     long servedAt(SimPostgres database) {
         return database.isPrimary() && database.host.isReachable() ? now() : servedAt[database.id];
+    }
+
+    FailoverLimits limits() {
+        return plan.limits(priorities);
     }
 
     long now() {
