@@ -380,18 +380,8 @@ final class JointScenariosTest extends ScenarioFixture {
                     run.pass(2 * FAILOVER);
                     world.faults.powerOn(second);
                 };
-        Plan plan =
-                new Plan(
-                        3,
-                        1,
-                        true,
-                        List.of(0, 1, 2),
-                        true,
-                        true,
-                        true,
-                        -1,
-                        SynchronousMode.ON,
-                        true);
+        // Without a limit for the loss, the failover could leave the twin's further WAL behind.
+        Plan plan = Plan.scripted(3).withArchive();
         assertThat(play(Mutant.NONE, plan, scenario)).isEmpty();
         assertThat(play(Mutant.CONFUSES_TWIN_TIMELINES, plan, scenario).orElse(""))
                 .startsWith(Mutant.CONFUSES_TWIN_TIMELINES.complaint);
