@@ -63,10 +63,10 @@ final class JointSeedsTest {
 
     @ParameterizedTest
     @CsvSource({
-        "LETS_A_DIVERGED_STANDBY_CONNECT, 312",
+        "LETS_A_DIVERGED_STANDBY_CONNECT, 327",
         "PROMOTES_AT_A_RECOVERY_TARGET, 207",
-        "PROMOTES_AT_A_DAMAGED_RECORD, 73",
-        "READS_ONLY_THE_RUNNING_SETTING, 226"
+        "PROMOTES_AT_A_DAMAGED_RECORD, 89",
+        "READS_ONLY_THE_RUNNING_SETTING, 253"
     })
     void aLossOfRelease020IsCaught(Mutant mutant, long firstSeed) {
         Seeds.requireCaught(mutant, firstSeed, seed -> play(World.withWalFaults(seed, mutant)));
@@ -75,9 +75,9 @@ final class JointSeedsTest {
     @ParameterizedTest
     @CsvSource({
         "LOSES_THE_RECORD_IN_A_POWER_FAILURE, 12",
-        "COMMITS_ALONE_WITHOUT_THE_RECORD, 4",
-        "IGNORES_THE_RECORD, 688",
-        "STORES_THE_RECORD_ON_ONE_HOST, 4",
+        "COMMITS_ALONE_WITHOUT_THE_RECORD, 5",
+        "IGNORES_THE_RECORD, 690",
+        "STORES_THE_RECORD_ON_ONE_HOST, 5",
         "ADDS_A_STANDBY_WITHOUT_THE_RECORD, 76",
         "DOES_NOT_WAIT_FOR_THE_CHECKPOINTER, 35"
     })

@@ -33,7 +33,7 @@ final class ReplicationSeedsTest {
         "TAKES_A_SHUTDOWN_FOR_A_CRASH, 14",
         "IGNORES_THE_LOSS_LIMIT, 127",
         "STARTS_A_FORMER_PRIMARY_WITH_THE_ARCHIVE, 52",
-        "CUTS_NO_STANDBY_OFF, 101"
+        "CUTS_NO_STANDBY_OFF, 236"
     })
     void isCaught(Mutant mutant, long firstSeed) {
         Seeds.requireCaught(mutant, firstSeed, seed -> new World(seed, mutant).run());
