@@ -186,7 +186,7 @@ class LossLimitTest {
             trio.awaitFollowing(0, 1);
             trio.awaitRows("7");
             assertThat(trio.events).anyMatch(event -> event.contains("backend 1 is rewound"));
-            assertThat(trio.sql(1, "SHOW restore_command")).startsWith("cp ");
+            assertThat(trio.sql(1, "SHOW restore_command")).startsWith("sh -c 'cp ");
         }
     }
 }

@@ -14,6 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.pgwatchdog.command.progress.LongStep;
+import org.pgwatchdog.database.ConfigurationFiles;
 import org.pgwatchdog.database.DivergedWal;
 import org.pgwatchdog.database.RewindRefusal;
 import org.pgwatchdog.database.Rewinder;
@@ -70,8 +71,8 @@ class RewindTest {
             assertThat(trio.sql(0, "TABLE spaced")).isEqualTo("1");
             assertThat(HostFileSamples.describe(trio, 0)).isEqualTo(files);
             assertThat(trio.data(0).resolve("pg_wal")).isSymbolicLink();
-            assertThat(trio.data(0).resolve("pgwatchdog.overrides")).doesNotExist();
-            assertThat(trio.sql(0, "SHOW restore_command")).startsWith("cp ");
+            assertThat(new ConfigurationFiles(trio.server(0)).hasStartOverrides()).isFalse();
+            assertThat(trio.sql(0, "SHOW restore_command")).startsWith("sh -c 'cp ");
             assertThat(trio.sh("ls -d $PWD/d0.*")).isEqualTo(kept.directory().toString());
             assertThat(trio.events).anyMatch(event -> event.contains("is in " + kept.directory()));
             assertThat(kept.directory().resolve(unarchived)).exists();
