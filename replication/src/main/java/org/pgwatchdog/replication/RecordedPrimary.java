@@ -6,6 +6,7 @@ import java.util.Optional;
 import java.util.function.Supplier;
 import org.pgwatchdog.replication.epoch.FullRecord;
 import org.pgwatchdog.replication.epoch.RecordAuthority;
+import org.pgwatchdog.replication.report.Outage;
 import org.pgwatchdog.replication.rules.ClusterRecord;
 import org.pgwatchdog.replication.rules.ClusterView;
 import org.pgwatchdog.replication.rules.Report;
@@ -106,20 +107,32 @@ record RecordedPrimary(ClusterServers databases, Cluster cluster) implements Rec
     }
 
     /// A failover waits until each lost server that the record names as the primary or as a former one is detached. If the backend
-    /// status takes such a server for a standby, no node votes on it soon.
+    /// status takes such a server for a standby, no node votes on it soon. Neither does any while no attached standby accepts connections.
     void detachIfLost(ClusterView view) {
         ClusterRecord record = databases.records().known().base();
-        if (!record.isInUse() || view.primary() < 0 || view.paused() || cluster.isInMaintenance()) {
+        if (!record.isInUse() || view.paused() || cluster.isInMaintenance()) {
             return;
         }
         for (int id : view.attached()) {
             boolean named = id == record.primary() || record.replaced().contains(id);
-            if (named && id != view.primary() && isLost(id)) {
+            boolean isTakenForStandby = view.primary() >= 0 && id != view.primary();
+            if (named && (isTakenForStandby || lacksVotes(record, view)) && isLost(id)) {
                 cluster.setAttached(id, false)
                         .ifPresent(why ->
                                 cluster.tell(true, "could not detach backend " + id + ": " + why));
             }
         }
+    }
+
+    /// The nodes vote only if another attached backend answers, and a standby that accepts no connections cannot be attached.
+    private boolean lacksVotes(ClusterRecord record, ClusterView view) {
+        List<Report> standbys =
+                record.standbys().stream()
+                        .flatMap(id -> databases.recent(id, RECORD_MAX).stream())
+                        .toList();
+        return standbys.stream().anyMatch(Outage::staysStarting)
+                && standbys.stream()
+                        .noneMatch(one -> one.answers() && view.isAttached(one.backend()));
     }
 
     private boolean isLost(int backend) {

@@ -548,7 +548,11 @@ public final class Replication implements AutoCloseable {
     private boolean areAllStandbysDown(ClusterView view) {
         return view.attached().stream()
                 .filter(id -> id != view.primary())
-                .allMatch(id -> isStillOpen(view) && Outage.isLasting(databases.look(id)));
+                .allMatch(id -> isStillOpen(view) && staysDown(databases.look(id)));
+    }
+
+    private static boolean staysDown(Report server) {
+        return Outage.isLasting(server) || Outage.staysStarting(server);
     }
 
     /// Asking the servers takes time. If the cluster's own failover has begun, it would terminate a primary that was promoted again.

@@ -205,6 +205,30 @@ final class WorkloadScenariosTest extends ScenarioFixture {
                 });
     }
 
+    @Test
+    void oneOfTwoStandbysThatAcceptNoConnectionsIsPromoted() {
+        reveals(
+                Mutant.COMPARES_ONLY_SERVERS_THAT_ANSWER,
+                () -> {
+                    restartDuringSubtransactions(b, c);
+                    world.faults.powerOff(a);
+                    awaitService();
+                });
+    }
+
+    @Test
+    void aPowerFailureDuringSubtransactionsNeedsNoOperator() {
+        reveals(
+                Mutant.COMPARES_ONLY_SERVERS_THAT_ANSWER,
+                () -> {
+                    openSubtransactions();
+                    Stream.of(a, b, c).forEach(world.faults::powerOff);
+                    world.faults.powerOn(b);
+                    world.faults.powerOn(c);
+                    awaitService();
+                });
+    }
+
     /// B is the only synchronous standby. C is never promoted, and has that many records more when A is lost.
     private void loseWithCAhead(int records) {
         await(() -> record().standbys().equals(Set.of(b.id)));

@@ -24,11 +24,16 @@ public final class Outage {
     /// Whether it has been started as a standby, and has finished its recovery. After a crash with many open subtransactions, such a
     /// server never accepts connections.
     public static boolean needsPromotion(Report server) {
-        Replay replay = server.details().measurements().replay();
         return server.is(Report.State.STANDBY)
-                || (startsWithoutSource(server)
-                        && replay.pending()
-                        && replay.idleMillis() >= IDLE_MILLIS);
+                || (startsWithoutSource(server) && staysStarting(server));
+    }
+
+    /// Whether it has replayed the WAL that it has, and still accepts no connections.
+    public static boolean staysStarting(Report server) {
+        Replay replay = server.details().measurements().replay();
+        return server.is(Report.State.STARTING)
+                && replay.pending()
+                && replay.idleMillis() >= IDLE_MILLIS;
     }
 
     /// Whether this starting server receives no WAL.
