@@ -158,8 +158,11 @@ final class Availability {
         return world.limits().isEligible(server.id);
     }
 
-    private boolean isAloneOnItsTimeline(SimPostgres server) {
+    /// A server on an abandoned timeline does not count, because it is never promoted automatically.
+    private boolean isAloneOnItsTimeline(SimPostgres server, SimPostgres recorded) {
         return readable()
+                .filter(one ->
+                        one.branch.equals(server.branch) || recorded.branch.isOrFollows(one.branch))
                 .noneMatch(one -> one.id != server.id && one.branch.isOrFollows(server.branch));
     }
 
@@ -182,7 +185,7 @@ final class Availability {
         if (readable().noneMatch(this::hasRequiredWal)) {
             return Optional.of(Exemption.REQUIRED_WAL_IS_MISSING);
         }
-        if (readable().anyMatch(one -> !isEligible(one) && isAloneOnItsTimeline(one))) {
+        if (readable().anyMatch(one -> !isEligible(one) && isAloneOnItsTimeline(one, recorded))) {
             return Optional.of(Exemption.ONLY_AN_INELIGIBLE_SERVER);
         }
         if (!world.checker.lastEpoch().isStored()

@@ -61,6 +61,12 @@ final class JointSeedsTest {
                 "joint", SEEDS, seed -> World.withWalFaults(seed, Mutant.NONE), this::play);
     }
 
+    @Test
+    void allPromisesHoldWithFaultsOfAWorkload() {
+        Seeds.requireNoComplaint(
+                "joint", SEEDS, seed -> World.withWorkloadFaults(seed, Mutant.NONE), this::play);
+    }
+
     @ParameterizedTest
     @CsvSource({
         "LETS_A_DIVERGED_STANDBY_CONNECT, 327",
