@@ -207,7 +207,8 @@ may_have_split_record() {
     done
     has_page "$1" 0 || return 1
     remaining=$(integer_at "$1" 16 4)
-    has_page "$1" $((segment - page)) || ! has_page "$1" $((remaining / page * page))
+    # The header of the first page has 40 bytes, and each further one has 24.
+    has_page "$1" $((segment - page)) || ! has_page "$1" $(((remaining + 15) / (page - 24) * page))
 }
 
 # Prints the integer of $3 bytes at offset $2 of file $1.

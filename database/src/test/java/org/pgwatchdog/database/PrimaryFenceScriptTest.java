@@ -359,11 +359,11 @@ class PrimaryFenceScriptTest {
         assertThat(data.resolve(StartOverrides.LIST)).hasContent(StartOverrides.GUARD_REFUSES);
     }
 
-    /// Writes the page headers of a segment of 1 MB, which begins with the last 100,000 bytes of a record.
+    /// Writes the page headers of a segment of 1 MB, which begins with the last 98,300 bytes of a record. With the headers, they need 13 pages.
     /// The pages after the written ones have the addresses of an earlier segment.
     private void writeSegment(int timeline, int number, int writtenPages) throws IOException {
         ByteBuffer segment = ByteBuffer.allocate(1 << 20).order(ByteOrder.nativeOrder());
-        segment.putInt(16, 100_000).putInt(32, segment.capacity()).putInt(36, 8192);
+        segment.putInt(16, 98_300).putInt(32, segment.capacity()).putInt(36, 8192);
         for (int page = 0; page < 128; page++) {
             long start =
                     (page < writtenPages ? 1L << 32 : 0) + (0xF0L + number) * segment.capacity();
