@@ -22,6 +22,7 @@ final class SplitRecordTest {
         try (Faults faults = Faults.inSynchronousCluster(Faults.ARCHIVE)) {
             Trio trio = faults.trio();
             losePrimaryWithinRecord(faults, 3);
+            trio.outOfTouch = 2;
             faults.failOver(1, "1");
             assertThat(trio.primary).isEqualTo(1);
             assertThat(trio.report(2).receiver().isCutOff())
@@ -30,8 +31,10 @@ final class SplitRecordTest {
             // The primary now has the segment that the standby would request.
             faults.writeWal(1, 4000);
 
-            trio.paused = false;
+            // A pause does not prevent a failover, so it must not keep the standby away either.
+            trio.outOfTouch = -1;
             trio.awaitFollowing(2);
+            trio.paused = false;
             trio.sql(1, "INSERT INTO written VALUES (2)");
             faults.bringBack(0);
             trio.awaitFollowing(0);

@@ -81,6 +81,9 @@ final class Trio implements AutoCloseable {
     /// The backend whose node fails every CUT_OFF, after a delay.
     volatile int slowToCutOff = -1;
 
+    /// The node that knows no leader, so that its supervisor rests; negative for none.
+    volatile int outOfTouch = -1;
+
     /// The backends whose hosts have begun to shut down, but have not asked to be taken out of service yet.
     final Set<Integer> shuttingDown = ConcurrentHashMap.newKeySet();
 
@@ -524,7 +527,7 @@ final class Trio implements AutoCloseable {
 
         @Override
         public ClusterView view() {
-            return new ClusterView(true, paused, primary, attached);
+            return new ClusterView(id != outOfTouch, paused, primary, attached);
         }
 
         @Override

@@ -212,7 +212,7 @@ public final class Upkeep {
                         progress.trouble(),
                         Rollback.ofPrimary(record, own, maintenance));
         if (!view.inTouch()
-                || (view.paused() && !order.exists() && !isHeld(own))
+                || (view.paused() && !order.exists() && !isHeld(own, source))
                 || (own.trouble().code() == Code.DISK_BROKEN && !order.is(Order.COPY))) {
             order.endIfFutile(now, trouble);
             return Step.REST;
@@ -248,8 +248,10 @@ public final class Upkeep {
     }
 
     /// A standby that has been kept from streaming would have reconnected by itself, so it may follow even during a pause.
-    private static boolean isHeld(Report own) {
-        return own.receiver().slot().equals(TimelineFiles.MISSING_SLOT);
+    /// So may one that has ignored the order of a failover because of its split record.
+    private static boolean isHeld(Report own, Report source) {
+        return own.receiver().slot().equals(TimelineFiles.MISSING_SLOT)
+                || (own.has(Flag.SPLIT_RECORD) && source.timeline() > own.timeline());
     }
 
     /// Unreadable files remain the problem after a failed attempt to replace them, but the remedy is now that of the failure.
