@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.pgwatchdog.replication.epoch.FullRecord;
 import org.pgwatchdog.replication.epoch.RecordAuthority;
 import org.pgwatchdog.replication.report.Outage;
@@ -110,12 +111,13 @@ record RecordedPrimary(ClusterServers databases, Cluster cluster) implements Rec
     /// status takes such a server for a standby, no node votes on it soon. Neither does any while no attached standby accepts connections.
     void detachIfLost(ClusterView view) {
         ClusterRecord record = databases.records().known().base();
-        if (!record.isInUse() || view.paused() || cluster.isInMaintenance()) {
+        if (!record.isInUse() || cluster.isInMaintenance()) {
             return;
         }
         for (int id : view.attached()) {
             boolean named = id == record.primary() || record.replaced().contains(id);
-            boolean isTakenForStandby = view.primary() >= 0 && id != view.primary();
+            boolean isTakenForStandby =
+                    !view.paused() && view.primary() >= 0 && id != view.primary();
             if (named && (isTakenForStandby || lacksVotes(record, view)) && isLost(id)) {
                 cluster.setAttached(id, false)
                         .ifPresent(why ->
@@ -126,12 +128,12 @@ record RecordedPrimary(ClusterServers databases, Cluster cluster) implements Rec
 
     /// The nodes vote only if another attached backend answers, and a standby that accepts no connections cannot be attached.
     private boolean lacksVotes(ClusterRecord record, ClusterView view) {
-        List<Report> standbys =
-                record.standbys().stream()
+        List<Report> servers =
+                Stream.concat(record.standbys().stream(), view.attached().stream())
                         .flatMap(id -> databases.recent(id, RECORD_MAX).stream())
                         .toList();
-        return standbys.stream().anyMatch(Outage::staysStarting)
-                && standbys.stream()
+        return servers.stream().anyMatch(Outage::staysStarting)
+                && servers.stream()
                         .noneMatch(one -> one.answers() && view.isAttached(one.backend()));
     }
 

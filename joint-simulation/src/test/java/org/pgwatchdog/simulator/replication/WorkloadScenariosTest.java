@@ -217,6 +217,26 @@ final class WorkloadScenariosTest extends ScenarioFixture {
     }
 
     @Test
+    void aDetachedStandbyIsPromotedIfTheOnlyAttachedOneAcceptsNoConnections() {
+        priorities = Map.of(2, 0);
+        Runnable scenario =
+                () -> {
+                    world.cluster.detach(b.id);
+                    openSubtransactions();
+                    c.stop();
+                    c.start(true);
+                    run.pass(10_000);
+                    assertThat(c.answers()).isFalse();
+                    assertThat(record().standbys()).containsExactly(b.id);
+                    assertThat(world.cluster.isAttached(b.id)).isFalse();
+                    world.faults.powerOff(a);
+                    awaitService();
+                };
+        assertThat(play(Mutant.NONE, 3, scenario)).isEmpty();
+        assertThat(b.isPrimary()).isTrue();
+    }
+
+    @Test
     void aPowerFailureDuringSubtransactionsNeedsNoOperator() {
         reveals(
                 Mutant.COMPARES_ONLY_SERVERS_THAT_ANSWER,
