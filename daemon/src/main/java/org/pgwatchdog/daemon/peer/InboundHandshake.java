@@ -86,7 +86,7 @@ final class InboundHandshake {
                 session,
                 result -> {
                     if (result instanceof TlsHandler.Failed(var reason)
-                            && session.peer().isPresent()) {
+                            && (session.peer().isPresent() || session.isGuest())) {
                         security.failed(connection.remoteAddress(), reason);
                     }
                 });

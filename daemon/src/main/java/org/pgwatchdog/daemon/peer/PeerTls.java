@@ -214,7 +214,10 @@ final class PeerTls {
                             .map(one -> GUEST + " key " + one)
                             .toList()
                             .indexOf(name);
-            guest = guestKey >= 0;
+            guest = name.startsWith(GUEST + " key ");
+            if (guest && guestKey < 0) {
+                throw refused("it has a different wd_authkey");
+            }
             if (guest) {
                 return key(GUEST, guestKey);
             }

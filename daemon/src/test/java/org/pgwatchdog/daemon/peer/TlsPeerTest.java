@@ -1,6 +1,7 @@
 package org.pgwatchdog.daemon.peer;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -82,6 +83,18 @@ class TlsPeerTest extends MeshFixture {
         zero.awaitNotice("PEER_NOT_AUTHENTICATED", "different wd_authkey");
         assertThat(zero.events).isEmpty();
         assertThat(zero.mesh.isSecure(ONE)).isFalse();
+    }
+
+    @Test
+    void guestWithAnotherKeyIsReported() throws Exception {
+        Side zero = side(0, "key", PeerTlsMode.AUTO);
+        Side one = side(1, "another key", PeerTlsMode.AUTO);
+
+        try (var socket = new Socket(InetAddress.getLoopbackAddress(), ports[0])) {
+            assertThatThrownBy(() -> GuestRequests.ask(socket, one.authentication, "{}"))
+                    .hasMessageContaining("another key");
+        }
+        zero.awaitNotice("PEER_NOT_AUTHENTICATED", "different wd_authkey");
     }
 
     @Test
