@@ -10,8 +10,17 @@ import org.jspecify.annotations.Nullable;
 /// lease of an earlier one. So if the other nodes have renewed this node's lease after it has read the record, the later
 /// term is not theirs. Thread-safe.
 final class LaterTerms {
+    /// The terms of a cluster that stores its members are at least this high (docs/development/adr/0015-stored-members.md).
+    private static final long FIRST_WITH_MEMBERS = 1_000_000_000;
+
     private @Nullable OwnerText seen;
     private long since;
+
+    /// Whether a later term than this one must be of the same cluster. A cluster that stores its members keeps its terms when its hosts are
+    /// replaced. Its lease proves nothing, because an isolated site still renews its own after the quorum was forced at another one.
+    static boolean neverRestart(long term) {
+        return term >= FIRST_WITH_MEMBERS;
+    }
 
     /// Takes note of who has set the record.
     ///

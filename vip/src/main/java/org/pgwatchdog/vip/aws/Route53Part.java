@@ -140,7 +140,8 @@ final class Route53Part extends AwsPart {
                 return ApiResult.done("");
             }
             if (owner.filter(other -> mine.term() > 0 && other.term() > mine.term()).isPresent()) {
-                if (!isOfFormerCluster(owner.get(), deadline, permit)) {
+                if (LaterTerms.neverRestart(mine.term())
+                        || !isOfFormerCluster(owner.get(), deadline, permit)) {
                     return ApiResult.failed(outdated(owner.get().text()));
                 }
                 LOG.warn(

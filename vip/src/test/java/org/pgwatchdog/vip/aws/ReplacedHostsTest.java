@@ -83,6 +83,15 @@ class ReplacedHostsTest {
     }
 
     @Test
+    void anIsolatedSiteLeavesTheRecordToTheSiteWhoseQuorumWasForced() {
+        assertThat(acquireSupported(scene.swappedRecord(2), 1_001_000_000_001L).succeeded())
+                .isTrue();
+        VipOutcome outcome = acquireSupported(scene.swappedRecord(1), 1_000_000_007L);
+        assertThat(outcome.succeeded()).as(outcome.detail()).isFalse();
+        assertThat(record()).contains("term=1001000000001 owner=node2");
+    }
+
+    @Test
     void theAddressGoesToTheInterfaceThatHasReplacedTheFormerOne(@TempDir Path device)
             throws IOException {
         attach("eni-000000000000000aa", "0a:00:00:00:00:aa", "10.0.1.71");
