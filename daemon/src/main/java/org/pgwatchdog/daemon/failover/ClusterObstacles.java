@@ -18,7 +18,12 @@ import org.pgwatchdog.core.rules.QuorumPolicy;
 /// @param halfVotes `enable_consensus_with_half_votes`
 /// @param removesLostNodes whether `wd_lost_node_removal_timeout` is set
 /// @param disallowed the backends with the flag `DISALLOW_TO_FAILOVER`
-record ClusterObstacles(boolean halfVotes, boolean removesLostNodes, Set<Integer> disallowed) {
+/// @param storesMembers whether the cluster stores its members, and therefore cannot use a witness store
+record ClusterObstacles(
+        boolean halfVotes,
+        boolean removesLostNodes,
+        Set<Integer> disallowed,
+        boolean storesMembers) {
     static ClusterObstacles of(WatchdogSettings settings) {
         return new ClusterObstacles(
                 settings.cluster().halfVotes(),
@@ -26,7 +31,8 @@ record ClusterObstacles(boolean halfVotes, boolean removesLostNodes, Set<Integer
                 settings.bridge().backends().stream()
                         .filter(backend -> !backend.flag().failoverAllowed())
                         .map(BridgeSettings.Backend::id)
-                        .collect(Collectors.toSet()));
+                        .collect(Collectors.toSet()),
+                settings.storesMembers());
     }
 
     /// The first obstacle, as a sentence without a final period.
@@ -75,7 +81,9 @@ record ClusterObstacles(boolean halfVotes, boolean removesLostNodes, Set<Integer
         } else if (cluster.nodes().stream().allMatch(ClusterObstacles::hasJoined)) {
             remedy =
                     "add a node on another host"
-                            + (cluster.nodes().size() == 2 ? ", or set witness_store" : "");
+                            + (cluster.nodes().size() == 2 && !storesMembers
+                                    ? ", or set witness_store"
+                                    : "");
         } else {
             remedy = "start the nodes that are missing";
         }

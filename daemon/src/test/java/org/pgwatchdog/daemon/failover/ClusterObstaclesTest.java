@@ -19,7 +19,7 @@ import org.pgwatchdog.daemon.Samples;
 class ClusterObstaclesTest {
     private static final Set<NodeId> LEADERS_HOST = Set.of(NodeId.of(0));
 
-    private ClusterObstacles obstacles = new ClusterObstacles(false, false, Set.of());
+    private ClusterObstacles obstacles = new ClusterObstacles(false, false, Set.of(), false);
     private int votesRequired = 2;
     private boolean paused;
     private Optional<WitnessStanding> store = Optional.empty();
@@ -55,7 +55,7 @@ class ClusterObstaclesTest {
 
     @Test
     void oneOfTwoNodesIsEnoughWithHalfVotes() {
-        obstacles = new ClusterObstacles(true, false, Set.of());
+        obstacles = new ClusterObstacles(true, false, Set.of(), false);
         votesRequired = 1;
 
         assertThat(find(LEADERS_HOST, LEADER, STANDBY)).isEmpty();
@@ -63,9 +63,18 @@ class ClusterObstaclesTest {
 
     @Test
     void oneOfTwoNodesIsEnoughIfLostNodesAreRemoved() {
-        obstacles = new ClusterObstacles(false, true, Set.of());
+        obstacles = new ClusterObstacles(false, true, Set.of(), false);
 
         assertThat(find(LEADERS_HOST, LEADER, STANDBY)).isEmpty();
+    }
+
+    @Test
+    void aWitnessStoreIsNotRecommendedToAClusterThatStoresItsMembers() {
+        assertThat(find(LEADERS_HOST, LEADER, STANDBY).orElseThrow()).contains("witness_store");
+        obstacles = new ClusterObstacles(false, false, Set.of(), true);
+
+        assertThat(find(LEADERS_HOST, LEADER, STANDBY).orElseThrow())
+                .endsWith("add a node on another host");
     }
 
     @Test
@@ -79,11 +88,11 @@ class ClusterObstaclesTest {
 
     @Test
     void onlyTheFlagOfThePrimaryForbidsTheFailover() {
-        obstacles = new ClusterObstacles(false, false, Set.of(0));
+        obstacles = new ClusterObstacles(false, false, Set.of(0), false);
         assertThat(find(LEADERS_HOST, LEADER, STANDBY, STANDBY))
                 .contains("the primary has DISALLOW_TO_FAILOVER in backend_flag0");
 
-        obstacles = new ClusterObstacles(false, false, Set.of(1));
+        obstacles = new ClusterObstacles(false, false, Set.of(1), false);
         assertThat(find(LEADERS_HOST, LEADER, STANDBY, STANDBY)).isEmpty();
     }
 
