@@ -269,6 +269,7 @@ public final class Daemon {
                 condition,
                 stored,
                 next -> members.apply(next),
+                () -> stack.highestTerm(),
                 notices);
     }
 

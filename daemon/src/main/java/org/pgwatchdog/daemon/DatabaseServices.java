@@ -10,6 +10,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.pgwatchdog.bridge.conf.WatchdogSettings;
@@ -90,6 +91,7 @@ final class DatabaseServices implements AutoCloseable {
             NodeCondition condition,
             Members members,
             LocalMember.Installer installer,
+            LongSupplier highestTerm,
             NoticeLog notices) {}
 
     /// Starts nothing, and does not use the core yet.
@@ -108,6 +110,7 @@ final class DatabaseServices implements AutoCloseable {
                                 records,
                                 this::acceptsWrites,
                                 node.installer(),
+                                node.highestTerm(),
                                 node.notices()),
                         node.members());
         this.replication =

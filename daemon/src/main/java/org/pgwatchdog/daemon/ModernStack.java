@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
 import org.pgwatchdog.bridge.conf.WatchdogSettings;
 import org.pgwatchdog.bridge.ipc.IpcServer;
 import org.pgwatchdog.command.DiskReserve;
@@ -44,6 +45,7 @@ import org.pgwatchdog.wire.peer.PeerMessageCodec;
 final class ModernStack implements ProtocolStack {
     private final PeerAuthentication authentication;
     private final VoteStore votes;
+    private final AtomicLong highestTerm = new AtomicLong();
     private final Optional<WitnessDriver> witness;
     private final KnownPeers knownPeers;
     private final PeerSecurity security;
@@ -90,6 +92,7 @@ final class ModernStack implements ProtocolStack {
                         callbacks(parts));
         if (memory instanceof VoterMemory.Remembered(var stored)) {
             stored.promisedTo().ifPresent(mesh::inheritPromise);
+            highestTerm.set(stored.term());
         }
         this.ipc =
                 new IpcServer(
@@ -125,7 +128,11 @@ final class ModernStack implements ProtocolStack {
         return new PeerMesh.Callbacks(
                 this::offer,
                 parts.onFault(),
-                new OwnMetadata(parts.nodeHistory().clock(), parts.peerReports(), parts.pools()),
+                new OwnMetadata(
+                        parts.nodeHistory().clock(),
+                        parts.peerReports(),
+                        parts.pools(),
+                        highestTerm),
                 parts.nodeHistory().takeoverReport());
     }
 
@@ -194,6 +201,11 @@ final class ModernStack implements ProtocolStack {
     }
 
     @Override
+    public long highestTerm() {
+        return highestTerm.get();
+    }
+
+    @Override
     public void excludeEarlierReleases() throws IOException {
         votes.hideFromEarlierReleases();
     }
@@ -229,7 +241,11 @@ final class ModernStack implements ProtocolStack {
 
     /// The additional fields of packets between pgwatchdog nodes: send times, whether the sender reaches the virtual IP,
     /// and whether its pgpool runs.
-    private record OwnMetadata(HybridClock clock, PeerVipReports peerReports, PeerPoolReports pools)
+    private record OwnMetadata(
+            HybridClock clock,
+            PeerVipReports peerReports,
+            PeerPoolReports pools,
+            AtomicLong highestTerm)
             implements PacketMetadata {
         @Override
         public PeerAside next() {
@@ -241,8 +257,10 @@ final class ModernStack implements ProtocolStack {
         @Override
         public void heard(NodeId peer, PeerMessage message, PeerAside aside) {
             aside.stamp().ifPresent(clock::heard);
-            if (message instanceof PeerMessage.NodeInformation) {
+            if (message instanceof PeerMessage.NodeInformation(var info)) {
                 peerReports.heard(peer, aside.vip());
+                info.extension()
+                        .ifPresent(said -> highestTerm.accumulateAndGet(said.term(), Math::max));
             }
         }
 

@@ -58,6 +58,11 @@ interface ProtocolStack extends AutoCloseable {
         return List.of();
     }
 
+    /// The highest election term that this node has stored before its start, or has heard of since. Returns at once.
+    default long highestTerm() {
+        return 0;
+    }
+
     /// Keeps an earlier release on this host from voting. Blocks.
     default void excludeEarlierReleases() throws IOException {}
 

@@ -7,6 +7,8 @@ import java.nio.file.Path;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.pgwatchdog.command.files.DurableFiles;
 import org.pgwatchdog.command.progress.LongStep;
 import org.pgwatchdog.database.files.Disk;
@@ -25,6 +27,9 @@ public record DivergedWal(
     private static final String PENDING = "rewind-pending";
 
     private static final String READY = ".ready";
+
+    private static final Pattern NOTE =
+            Pattern.compile("([0-9]{1,18}) ".repeat(4) + "([^\\x00]+)\n");
 
     /// The subdirectory for segments that are only set aside during the rewind.
     private static final String SET_ASIDE = "for-recovery";
@@ -104,6 +109,36 @@ public record DivergedWal(
         pgwatchdog never removes this directory. Remove it when you no longer need it.
         """
                 .formatted(data, from, to, directory, to.timeline());
+    }
+
+    /// Stores where this copy is, and how much WAL it stands for.
+    void note(Path file) throws IOException {
+        Disk.note(
+                file,
+                "%s %s %s %s %s\n"
+                        .formatted(
+                                divergence.timeline(),
+                                divergence.offset(),
+                                divergedBytes,
+                                fileBytes,
+                                directory));
+    }
+
+    /// Reads the result of [#note]. Empty if there is none, or if an operator has removed the copy.
+    static Optional<DivergedWal> noted(Path file) throws IOException {
+        Matcher note = NOTE.matcher(Files.exists(file) ? Files.readString(file) : "");
+        if (!note.matches()) {
+            return Optional.empty();
+        }
+        return Optional.of(
+                        new DivergedWal(
+                                Path.of(note.group(5)),
+                                new WalPosition(
+                                        Long.parseLong(note.group(1)),
+                                        Long.parseLong(note.group(2))),
+                                Long.parseLong(note.group(3)),
+                                Long.parseLong(note.group(4))))
+                .filter(kept -> Files.exists(kept.directory()));
     }
 
     /// Protects the directory from later attempts, because the rewind has changed the originals.

@@ -56,6 +56,8 @@ import org.pgwatchdog.database.wal.WalInspection;
 /// copy. Each step blocks, with a limit, and throws an [IOException] that says what went wrong. One step at a time.
 @SuppressWarnings("exports")
 public final class LocalServer implements ServerControl {
+    private static final String LOST_COMMITS = ".lost-commits";
+
     /// Until it accepts connections. It goes on starting after that.
     private static final Duration START_MAX = Duration.ofSeconds(30);
 
@@ -301,6 +303,16 @@ public final class LocalServer implements ServerControl {
         if (!data.isEmpty()) {
             data.markStandby();
         }
+    }
+
+    /// Remembers that this copy has commits which a rewind discards.
+    public void noteLostCommits(DivergedWal kept) throws IOException {
+        kept.note(stateFile(LOST_COMMITS));
+    }
+
+    /// The last copy with such commits; empty if an operator has removed it.
+    public Optional<DivergedWal> lostCommits() throws IOException {
+        return DivergedWal.noted(stateFile(LOST_COMMITS));
     }
 
     /// Starts it as a standby, unless it runs. A former primary is isolated until [#receiveFrom] names a source.

@@ -282,6 +282,12 @@ final class ClusterServers implements AutoCloseable {
                         cluster.view(),
                         reports.stream().filter(one -> takesPart(one.backend())).toList(),
                         records.localForOlderReports());
+        forecast =
+                forecast.with(
+                        ReturningMember.warningsAmong(
+                                reports.stream()
+                                        .filter(one -> !takesPart(one.backend()))
+                                        .toList()));
         if (cluster.isInMaintenance()) {
             return forecast.blockedBy(MaintenanceMode.OBSTACLE);
         }
@@ -476,6 +482,12 @@ final class ClusterServers implements AutoCloseable {
     }
 
     private void confirmSource(ManagedServer database, Order order) throws StepFailure {
+        if (new ReturningMember(database, this).isLost() && isRemote(order.backend())) {
+            throw StepFailure.of(
+                    "backend "
+                            + order.backend()
+                            + " was declared lost, so its node compares its WAL first");
+        }
         if (!mayFollow(database, order)) {
             throw StepFailure.of(
                     "backend "

@@ -1,19 +1,24 @@
 package org.pgwatchdog.replication;
 
 import java.time.Duration;
-import java.util.HexFormat;
+import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.pgwatchdog.command.scheduling.Scheduler;
 import org.pgwatchdog.command.time.TimeLimit;
 import org.pgwatchdog.command.time.Waits;
+import org.pgwatchdog.replication.epoch.ForcedFields;
 import org.pgwatchdog.replication.epoch.FullRecord;
+import org.pgwatchdog.replication.epoch.Terms;
 import org.pgwatchdog.replication.membership.ForcedLoss;
+import org.pgwatchdog.replication.membership.ForcedPlan;
 import org.pgwatchdog.replication.membership.Member;
 import org.pgwatchdog.replication.membership.Members;
+import org.pgwatchdog.replication.membership.Objection;
+import org.pgwatchdog.replication.membership.Outlook;
+import org.pgwatchdog.replication.membership.RecoveryId;
 import org.pgwatchdog.replication.rules.ClusterRecord;
 import org.pgwatchdog.replication.rules.Report;
 import org.pgwatchdog.replication.step.StepFailure;
@@ -25,30 +30,84 @@ record ForcedQuorum(
         ClusterServers databases,
         Cluster cluster,
         MemberExchange exchange,
+        PrimaryClock clock,
         Function<Order, Reply> orders) {
     private static final Duration ELECTION = Duration.ofSeconds(30);
     private static final Duration PAUSE = Duration.ofMillis(200);
 
+    /// How long the servers of the other hosts are given to answer. This time passes while the leases expire.
+    private static final Duration SURVEY = Duration.ofSeconds(3);
+
+    /// The same for the check that precedes the operator's confirmation, which prolongs the outage.
+    private static final Duration SURVEY_OF_CHECK = Duration.ofSeconds(1);
+
     /// The lost hosts may have stored versions, and begun epochs, of which no survivor knows.
     private static final long SKIPPED_VERSIONS = 1_000_000_000;
 
-    List<String> check(List<Integer> kept) throws StepFailure {
+    Outlook check(List<Integer> kept, Set<Objection> overridden) throws StepFailure {
         if (isRepeated(kept)) {
-            return List.of(
-                    "the quorum was already forced on these hosts, so this command only completes that recovery");
+            requireAnswers(kept, exchange.askAll());
+            return new Outlook(
+                    List.of(
+                            "the quorum was already forced on these hosts, so this command only completes that recovery"),
+                    needsPromotion(kept)
+                            ? plan(kept, SURVEY_OF_CHECK).refusal(overridden).orElse("")
+                            : "");
         }
         requireOnlySurvivors(kept);
+        ForcedPlan plan = plan(kept, SURVEY_OF_CHECK);
         List<Report> survivors =
-                kept.stream()
-                        .filter(id -> id != databases.records().known().base().primary())
-                        .map(databases::look)
+                plan.servers().stream()
+                        .filter(one ->
+                                kept.contains(one.backend())
+                                        && one.backend() != plan.record().primary())
                         .toList();
-        return new ForcedLoss(
-                        databases.records().known().base(),
-                        kept,
-                        survivors,
-                        databases.lastPrimary())
-                .describe(databases.limits().synchronous());
+        Optional<Instant> lastCommit =
+                plan.survivor()
+                        .filter(one -> one.timeline() > 0 && !one.is(Report.State.UNKNOWN))
+                        .flatMap(one ->
+                                ServerQuestions.timeIn(
+                                        databases.send(
+                                                Order.of(Order.Kind.LAST_COMMIT, one.backend()))));
+        return new Outlook(
+                plan.survivor().isEmpty()
+                        ? List.of(
+                                "no host that is kept has a usable database, so all commits that you cannot restore are lost")
+                        : new ForcedLoss(
+                                        plan.record(),
+                                        kept,
+                                        plan.keepsPrimary(),
+                                        survivors,
+                                        databases.lastPrimary())
+                                .describe(databases.limits().synchronous(), lastCommit),
+                plan.refusal(overridden).orElse(""));
+    }
+
+    /// Asks the servers of all members, by SQL if their nodes do not answer.
+    ///
+    /// @param limit how long it waits for those that may be down, and for the recorded primary, which may be suspended
+    private ForcedPlan plan(List<Integer> kept, Duration limit) {
+        Members members = exchange.members();
+        ClusterRecord record = databases.records().known().base();
+        var replies = databases.postAll(Order.Kind.LOOK, members.ids(_ -> true), -1, Terms.NONE);
+        var time = new TimeLimit(limit);
+        replies.forEach((id, reply) -> {
+            if (kept.contains(id) && id != record.primary()) {
+                reply.join();
+            }
+        });
+        return new ForcedPlan(
+                members,
+                record,
+                kept,
+                ClusterServers.awaitAll(replies, time.remaining()).values().stream()
+                        .map(Reply::report)
+                        .toList(),
+                databases.roster().current().configured());
+    }
+
+    private boolean needsPromotion(List<Integer> kept) {
+        return !kept.contains(databases.records().known().base().primary());
     }
 
     private boolean isRepeated(List<Integer> kept) throws StepFailure {
@@ -63,16 +122,46 @@ record ForcedQuorum(
         if (kept.stream().filter(members::has).map(members::siteOf).distinct().count() > 1) {
             throw StepFailure.of("the hosts that are kept must be at one site");
         }
+        // The command must not end the wait for a site that has returned since, and may have been
+        // activated.
+        boolean waits =
+                exchange.node().awaitsOtherSite()
+                        && members.all().stream()
+                                .anyMatch(one -> one.is(Member.Stage.REMOTE) && one.lostAt() == 0);
         return !members.recoveries().isEmpty()
+                && !waits
                 && Set.copyOf(kept)
                         .equals(Set.copyOf(members.ids(one -> !one.is(Member.Stage.REMOTE))));
     }
 
-    void run(List<Integer> kept) throws StepFailure {
-        if (!isRepeated(kept)) {
-            awaitExpiry(kept);
-            store(kept);
+    /// See [MemberChanges#force].
+    String run(List<Integer> kept, Set<Objection> overridden) throws StepFailure {
+        if (isRepeated(kept)) {
+            requireAnswers(kept, exchange.askAll());
+            if (needsPromotion(kept)) {
+                require(plan(kept, SURVEY), overridden);
+            }
+            if (kept.contains(awaitElection().primary())) {
+                return "nothing was changed, because the quorum was already forced on these hosts";
+            }
+            promote(kept);
+            return "";
         }
+        ForcedPlan plan = awaitExpiry(kept, overridden);
+        store(kept, plan.timeline());
+        int primary = awaitElection().primary();
+        if (plan.survivor().isEmpty()) {
+            return "the quorum was forced, but the cluster has no primary until you provide one";
+        }
+        if (!kept.contains(primary)
+                || (!plan.keepsPrimary() && primary == plan.record().primary())) {
+            promote(kept);
+        }
+        return "";
+    }
+
+    /// Returns the record as the new leader's majority has it.
+    private ClusterRecord awaitElection() throws StepFailure {
         exchange.node().confirmSite();
         exchange.keepUp();
         if (!Waits.until(ELECTION, PAUSE, () -> cluster.view().inTouch())) {
@@ -83,21 +172,22 @@ record ForcedQuorum(
         if (record.isUnknown()) {
             throw StepFailure.of("the cluster record cannot be read yet; repeat the command");
         }
-        if (!kept.contains(record.primary())) {
-            // A forced failover would not wait for a survivor that is still starting.
-            if (!Waits.until(
-                    ELECTION,
-                    PAUSE,
-                    () ->
-                            databases.lookAtAll().values().stream()
-                                    .filter(one -> kept.contains(one.backend()))
-                                    .allMatch(ForcedQuorum::isComparable))) {
-                throw StepFailure.of(
-                        "PostgreSQL is not ready on all remaining hosts; repeat the command, or run: pgwatchdog database promote --force");
-            }
-            Reply _ =
-                    orders.apply(new Order(Order.Kind.REPLACE_PRIMARY, -1, -1, "", true)).orThrow();
+        return record;
+    }
+
+    private void promote(List<Integer> kept) throws StepFailure {
+        // A forced failover would not wait for a survivor that is still starting.
+        if (!Waits.until(
+                ELECTION,
+                PAUSE,
+                () ->
+                        databases.lookAtAll().values().stream()
+                                .filter(one -> kept.contains(one.backend()))
+                                .allMatch(ForcedQuorum::isComparable))) {
+            throw StepFailure.of(
+                    "PostgreSQL is not ready on all remaining hosts; repeat the command, or run: pgwatchdog database promote --force");
         }
+        Reply _ = orders.apply(new Order(Order.Kind.REPLACE_PRIMARY, -1, -1, "", true)).orThrow();
     }
 
     private static boolean isComparable(Report server) {
@@ -105,14 +195,26 @@ record ForcedQuorum(
     }
 
     /// A lost host may have renewed its lease just before it fell silent.
-    private void awaitExpiry(List<Integer> kept) throws StepFailure {
+    private ForcedPlan awaitExpiry(List<Integer> kept, Set<Objection> overridden)
+            throws StepFailure {
         requireOnlySurvivors(kept);
         var time = new TimeLimit(exchange.node().expiry());
+        ForcedPlan plan = plan(kept, SURVEY);
+        require(plan, overridden);
+        requireOnlySurvivors(kept);
         while (!time.spent()) {
             if (!Waits.sleep(PAUSE)) {
                 throw StepFailure.of("the node is stopping");
             }
             requireOnlySurvivors(kept);
+        }
+        return plan;
+    }
+
+    private static void require(ForcedPlan plan, Set<Objection> overridden) throws StepFailure {
+        Optional<String> refusal = plan.refusal(overridden);
+        if (refusal.isPresent()) {
+            throw StepFailure.of(refusal.get());
         }
     }
 
@@ -130,9 +232,21 @@ record ForcedQuorum(
             boolean staysRemote =
                     databases.isRemote(id) && !members.areAtOneSite(id, exchange.node().id());
             if (!kept.contains(id) && !staysRemote) {
-                throw StepFailure.of("node " + id + " is running; either keep it, or stop it");
+                throw StepFailure.of(
+                        "node "
+                                + id
+                                + (members.areAtOneSite(id, exchange.node().id())
+                                        ? " is running; either keep it, or stop it"
+                                        : " is running at site "
+                                                + members.siteOf(id)
+                                                + "; first stop pgwatchdog there"));
             }
         }
+        requireAnswers(kept, answering);
+    }
+
+    private static void requireAnswers(List<Integer> kept, List<Integer> answering)
+            throws StepFailure {
         for (int id : kept) {
             if (!answering.contains(id)) {
                 throw StepFailure.of("node " + id + " does not answer, so it cannot be kept");
@@ -140,15 +254,17 @@ record ForcedQuorum(
         }
     }
 
-    private void store(List<Integer> kept) throws StepFailure {
+    /// @param timeline that of the survivor
+    private void store(List<Integer> kept, long timeline) throws StepFailure {
+        long random = Scheduler.current().random(Integer.MAX_VALUE);
         String recovery =
-                Stream.generate(() ->
-                                HexFormat.of()
-                                        .toHexDigits(Scheduler.current().random(Integer.MAX_VALUE)))
-                        .limit(2)
-                        .collect(Collectors.joining());
+                RecoveryId.of(
+                        (random << Integer.SIZE) | Scheduler.current().random(Integer.MAX_VALUE),
+                        exchange.node().id());
         FullRecord stored =
-                databases.records().force(kept, current -> forced(current, kept, recovery));
+                databases
+                        .records()
+                        .force(kept, current -> forced(current, kept, recovery, timeline));
         if (!stored.members().recoveries().contains(recovery)) {
             throw StepFailure.of(
                     "the remaining hosts could not store the cluster record; repeat the command");
@@ -163,7 +279,8 @@ record ForcedQuorum(
     }
 
     /// The lost hosts may have stored later versions, so the survivors' record no longer proves that a standby has all commits.
-    private FullRecord forced(FullRecord current, List<Integer> kept, String recovery) {
+    private FullRecord forced(
+            FullRecord current, List<Integer> kept, String recovery, long timeline) {
         ClusterRecord base = current.base();
 
         Members latest =
@@ -184,7 +301,11 @@ record ForcedQuorum(
                         1,
                         base.bound(),
                         base.forked());
-        return current.with(unprotected, current.promotions())
-                .withMembers(latest.forcedTo(kept, recovery, exchange.node().wallClock()));
+        Members next =
+                latest.forcedTo(kept, recovery, clock.lostAt(timeline))
+                        .laterThan(exchange.node().latestGenerationOfTerms());
+        return ForcedFields.of(current)
+                .after(latest, next, timeline)
+                .addTo(current.with(unprotected, current.promotions()).withMembers(next));
     }
 }

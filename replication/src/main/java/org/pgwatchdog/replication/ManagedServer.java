@@ -284,6 +284,9 @@ final class ManagedServer implements AutoCloseable {
                                     new UnloggedData(sqlSession()::sqlIn).describe())
                             .with(report());
                 }
+                case LAST_COMMIT, WAL_CHECKSUM, READ_CLOCK -> {
+                    return new ServerQuestions(this).answer(order);
+                }
                 case ADMIT -> admit(roster.plan().member(order.other()).backend());
                 case DROP_SLOT -> slots().drop(order.slot());
                 case DEMOTE -> change(this::demote);

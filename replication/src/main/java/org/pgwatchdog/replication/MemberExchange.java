@@ -14,6 +14,7 @@ import java.util.function.Predicate;
 import org.pgwatchdog.command.time.Task;
 import org.pgwatchdog.command.time.TimeLimit;
 import org.pgwatchdog.command.time.Waits;
+import org.pgwatchdog.replication.epoch.ForcedFields;
 import org.pgwatchdog.replication.member.MemberNode;
 import org.pgwatchdog.replication.membership.Member;
 import org.pgwatchdog.replication.membership.Members;
@@ -51,7 +52,17 @@ final class MemberExchange {
 
     /// Installs members that a majority has stored, unless this node knows later ones.
     void learn(Members other) {
-        if (other.conflictsWith(members())) {
+        if (other.disowns(members())) {
+            warn(
+                    "the quorum was forced on a host that its cluster had removed (recoveries "
+                            + members().recoveries()
+                            + "), so this host yields to that cluster");
+        } else if (members().disowns(other)) {
+            warn(
+                    "the quorum was forced on a host that this cluster has removed (recoveries "
+                            + other.recoveries()
+                            + "), which has no effect here");
+        } else if (other.conflictsWith(members())) {
             warn(
                     "the quorum was forced on two groups of hosts, which are now separate clusters (recoveries "
                             + members().recoveries()
@@ -59,20 +70,57 @@ final class MemberExchange {
                             + other.recoveries()
                             + "); stop one of them");
         }
-        if (!other.supersedes(members())
+        if (!isReplacedBy(other)
                 || !Waits.until(
                         TURN, Duration.ofMillis(10), () -> installing.compareAndSet(false, true))) {
             return;
         }
         try {
-            if (other.supersedes(members())) {
-                node.install(other);
-                databases.use(other);
+            if (isReplacedBy(other)) {
+                // A host that has taken part in a void change has another history, even if it is
+                // still listed.
+                Members next =
+                        other.disowns(members()) && other.has(node.id())
+                                ? other.dropping(node.id())
+                                : other;
+                node.install(next);
+                databases.use(next);
             }
         } catch (IOException e) {
             warn("could not store the members of the cluster: " + e.getMessage());
         } finally {
             installing.set(false);
+        }
+    }
+
+    private boolean isReplacedBy(Members other) {
+        return other.supersedes(members()) || other.disowns(members());
+    }
+
+    /// Asks the hosts that a forced change has expelled whether their cluster had removed the host that has forced it. They are told
+    /// nothing, because an earlier release would yield to that change.
+    void askExpelled() {
+        Members own = members();
+        List<Task<Optional<Members>>> questions =
+                ForcedFields.of(databases.records().known()).expelled().stream()
+                        .filter(host ->
+                                own.all().stream()
+                                        .noneMatch(one -> one.host().equalsIgnoreCase(host.host())))
+                        .map(host -> Task.start("members-exchange", () -> membersOf(host)))
+                        .toList();
+        var time = new TimeLimit(ANSWER);
+        questions.forEach(question ->
+                question.await(time.remaining())
+                        .flatMap(answer -> answer)
+                        .filter(own::conflictsWith)
+                        .ifPresent(this::learn));
+    }
+
+    private Optional<Members> membersOf(Member host) {
+        try {
+            return Optional.of(node.membersOf(host));
+        } catch (IOException _) {
+            return Optional.empty();
         }
     }
 

@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.function.IntFunction;
 import java.util.stream.Stream;
@@ -17,12 +18,14 @@ import org.pgwatchdog.replication.membership.Member;
 import org.pgwatchdog.replication.membership.Member.Stage;
 import org.pgwatchdog.replication.membership.Members;
 import org.pgwatchdog.replication.membership.MembersText;
+import org.pgwatchdog.replication.membership.Objection;
+import org.pgwatchdog.replication.membership.Outlook;
 import org.pgwatchdog.replication.membership.SiteState;
 import org.pgwatchdog.replication.rules.ClusterRecord;
 import org.pgwatchdog.replication.rules.ClusterView;
 import org.pgwatchdog.replication.rules.Details;
+import org.pgwatchdog.replication.rules.Evidence;
 import org.pgwatchdog.replication.rules.Report;
-import org.pgwatchdog.replication.rules.SynchronousMode;
 import org.pgwatchdog.replication.step.StepFailure;
 
 /// Begins changes of the members, and takes them through their stages (docs/development/adr/0015-stored-members.md). The stage is in
@@ -39,13 +42,18 @@ final class MemberKeeper implements MemberChanges {
     /// The pause after a switchover that has not moved the primary, because each attempt can end sessions.
     private static final Duration SWITCHOVER_AGAIN = Duration.ofSeconds(20);
 
+    /// The pause between two questions to the hosts that a forced change has expelled.
+    private static final Duration ASK_EXPELLED_AGAIN = Duration.ofSeconds(5);
+
     private final ClusterServers databases;
     private final Cluster cluster;
     private final MemberExchange exchange;
     private final MemberNode node;
     private final SiteSwitchover siteSwitchover;
+    private final PrimaryClock clock = new PrimaryClock();
     private final SiteSurvey survey;
     private final Function<Order, Reply> orders;
+    private volatile TimeLimit untilAskingExpelled = new TimeLimit(Duration.ZERO);
     private volatile TimeLimit untilSwitchover = new TimeLimit(Duration.ZERO);
 
     /// @param orders carries out an operator's order
@@ -60,7 +68,7 @@ final class MemberKeeper implements MemberChanges {
         this.node = exchange.node();
         this.orders = orders;
         this.siteSwitchover = new SiteSwitchover(databases, cluster, exchange);
-        this.survey = new SiteSurvey(databases, cluster);
+        this.survey = new SiteSurvey(databases, cluster, clock);
     }
 
     @Override
@@ -79,13 +87,14 @@ final class MemberKeeper implements MemberChanges {
     }
 
     @Override
-    public void force(List<Integer> kept) throws StepFailure {
-        new ForcedQuorum(databases, cluster, exchange, orders).run(kept);
+    public String force(List<Integer> kept, Set<Objection> overridden) throws StepFailure {
+        return new ForcedQuorum(databases, cluster, exchange, clock, orders).run(kept, overridden);
     }
 
     @Override
-    public List<String> checkForce(List<Integer> kept) throws StepFailure {
-        return new ForcedQuorum(databases, cluster, exchange, orders).check(kept);
+    public Outlook checkForce(List<Integer> kept, Set<Objection> overridden) throws StepFailure {
+        return new ForcedQuorum(databases, cluster, exchange, clock, orders)
+                .check(kept, overridden);
     }
 
     @Override
@@ -118,25 +127,29 @@ final class MemberKeeper implements MemberChanges {
     @Override
     public void remove(int id) throws StepFailure {
         Members members = awaitTurn();
-        Member member =
-                members.find(id)
-                        .orElseThrow(() -> StepFailure.of("node " + id + " is not a member"));
-        if (member.is(Stage.JOINING) || member.is(Stage.REMOTE)) {
-            request(members, members.dropping(id));
-        } else if (member.is(Stage.ACTIVE)) {
-            Members next = members.moving(List.of(id), Stage.DRAINING);
-            int remaining =
-                    next.ids(one -> one.isEligible() && databases.limits().isEligible(one.id()))
-                            .size();
-            require(remaining > 0, "no other member could be the primary");
-            require(
-                    remaining > 1 || databases.limits().synchronous() != SynchronousMode.STRICT,
-                    "replication_synchronous = strict needs a standby, and none would remain");
-            require(
-                    next.moving(next.ids(one -> one.is(Stage.DRAINING)), Stage.LOSING_VOTE)
-                            .isQuorum(present()),
-                    "too few of the remaining members are running; start them, or remove the failed ones first");
+        Members next = new Removal(databases, cluster, members, id).begin(this::present);
+        if (!next.equals(members)) {
             request(members, next);
+        }
+    }
+
+    @Override
+    public List<String> checkRemove(int id) throws StepFailure {
+        var removal = new Removal(databases, cluster, awaitTurn(), id);
+        Members _ = removal.begin(this::present);
+        return removal.consequences();
+    }
+
+    @Override
+    public void cancelRemoval(int id) throws StepFailure {
+        Members members = awaitTurn();
+        require(
+                members.has(id),
+                "node "
+                        + id
+                        + " is no longer a member; to add it again, run on its host: pgwatchdog setup --join --via HOST");
+        if (members.is(id, Stage.DRAINING)) {
+            request(members, members.moving(List.of(id), Stage.ACTIVE));
         }
     }
 
@@ -146,22 +159,65 @@ final class MemberKeeper implements MemberChanges {
     }
 
     @Override
-    public void switchTo(String site) throws StepFailure {
+    public void switchTo(String site, Set<Objection> overridden) throws StepFailure {
+        Members known = withSite(site);
+        if (known.yieldingSite().isPresent()) {
+            siteSwitchover.request(known, site);
+        } else if (site.equals(known.activeSite())) {
+            new SiteStart(databases, exchange).run();
+        } else {
+            Members members = awaitReadySite(site, overridden);
+            request(members, members.switchingTo(site));
+        }
+    }
+
+    @Override
+    public List<String> checkSwitchTo(String site, Set<Objection> overridden) throws StepFailure {
+        Members known = withSite(site);
+        if (known.yieldingSite().isPresent()) {
+            siteSwitchover.check(known, site);
+            return List.of();
+        }
+        return site.equals(known.activeSite())
+                ? new SiteStart(databases, exchange).check()
+                : survey.lackOfAddress(awaitReadySite(site, overridden), site).stream().toList();
+    }
+
+    @Override
+    public void startSite(String site) throws StepFailure {
+        requireActive(site);
+        new SiteStart(databases, exchange).run();
+    }
+
+    @Override
+    public List<String> checkStartSite(String site) throws StepFailure {
+        requireActive(site);
+        return new SiteStart(databases, exchange).check();
+    }
+
+    private Members withSite(String site) throws StepFailure {
         Members known = exchange.members();
         require(
                 known.sites().contains(site),
                 "there is no such site; the sites are " + String.join(", ", known.sites()));
-        if (known.yieldingSite().isPresent()) {
-            siteSwitchover.request(known, site);
-            return;
-        }
-        if (site.equals(known.activeSite())) {
-            var _ = exchange.askAll();
-            if (exchange.members().voters().contains(node.id())) {
-                node.confirmSite();
-            }
-            return;
-        }
+        return known;
+    }
+
+    private void requireActive(String site) throws StepFailure {
+        var _ = exchange.askAll();
+        Members known = withSite(site);
+        require(
+                site.equals(known.siteOf(node.id())),
+                "this command must run on a host of site " + site);
+        require(
+                known.yieldingSite().isPresent() || site.equals(known.activeSite()),
+                "site "
+                        + known.activeSite()
+                        + " is the active one; see pgwatchdog site switchover --help");
+    }
+
+    /// Returns the members from which a switchover to this site can begin.
+    private Members awaitReadySite(String site, Set<Objection> overridden) throws StepFailure {
         Members members = awaitTurn();
         require(!site.equals(members.activeSite()), "site " + site + " has just become active");
         require(members.isComplete(), "a host is still joining or leaving the cluster");
@@ -183,7 +239,18 @@ final class MemberKeeper implements MemberChanges {
                                 databases.roster().current().configured().isEligible(id)
                                         && !databases.records().local().detached().contains(id)),
                 "no server at site " + site + " may be promoted");
-        request(members, members.switchingTo(site));
+        Optional<String> unfit =
+                SiteSurvey.whyUnfit(
+                        cluster.evidence().map(EvidenceSource::recent).orElse(Evidence.NONE),
+                        ready);
+        require(
+                unfit.isEmpty() || overridden.contains(Objection.UNFIT_SITE),
+                "site "
+                        + site
+                        + " is not ready, because "
+                        + unfit.orElse("")
+                        + Objection.UNFIT_SITE.toOverride("switch over nevertheless"));
+        return members;
     }
 
     /// While this host was down, an operator may have activated another site. Either that site or a leader that has kept running excludes that.
@@ -250,7 +317,12 @@ final class MemberKeeper implements MemberChanges {
                             exchange.keepUp();
                             confirmOwnCopy();
                             reviewSiteWait();
+                            overtakeForeignTerms();
                         });
+        if (!exchange.members().recoveries().isEmpty() && untilAskingExpelled.spent()) {
+            untilAskingExpelled = new TimeLimit(ASK_EXPELLED_AGAIN);
+            boolean _ = Task.tryRun("members-expelled", 1, exchange::askExpelled);
+        }
         if (exchange.members().sites().size() > 1) {
             boolean _ = Task.tryRun("site-switchover", 1, siteSwitchover::check);
             boolean _ = Task.tryRun("site-survey", 1, survey::take);
@@ -264,6 +336,26 @@ final class MemberKeeper implements MemberChanges {
     private void confirmOwnCopy() {
         if (databases.records().known().members().supersedes(exchange.members())) {
             FullRecord _ = databases.records().change(ClusterRecord.NONE, current -> current);
+        }
+    }
+
+    /// A host can bring a term from another history of forced changes. If its generation is later than this cluster's, no node may claim a
+    /// term above it, and none may support one below it. The members therefore move on to a still later generation.
+    ///
+    /// All members must answer, because the term could otherwise be that of a site that has been activated.
+    private void overtakeForeignTerms() {
+        long foreign = node.latestGenerationOfTerms();
+        Members members = exchange.members();
+        if (!members.isStored() || foreign <= members.generation()) {
+            return;
+        }
+        List<Integer> current = exchange.askAll().stream().filter(exchange::isCurrent).toList();
+        if (members.equals(exchange.members())
+                && current.containsAll(members.ids(_ -> true))
+                && store(members, members.laterThan(foreign))) {
+            cluster.tell(
+                    true,
+                    "a host has brought an election term from another cluster, so this cluster continues with later terms");
         }
     }
 

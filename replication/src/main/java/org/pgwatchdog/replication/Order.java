@@ -8,7 +8,7 @@ import java.util.Objects;
 ///
 /// @param backend the backend that the command applies to; negative if none
 /// @param other a second argument, whose meaning depends on the kind; negative if none
-/// @param slot for [Kind#DROP_SLOT]
+/// @param slot for [Kind#DROP_SLOT] and [Kind#WAL_CHECKSUM]
 /// @param forced for [Kind#REPLACE_PRIMARY] and [Kind#RESTART], and for maintenance mode. For [Kind#SWITCH_OVER],
 ///     [Kind#LEAVE] and [Kind#RESTART_PRIMARY], it means that the sender has done the preparation
 public record Order(Kind kind, int backend, int other, String slot, boolean forced) {
@@ -91,7 +91,17 @@ public record Order(Kind kind, int backend, int other, String slot, boolean forc
         /// Write the server's dirty pages from the kernel's cache to the disk.
         WRITE_BACK(40),
         /// Begin a new WAL segment on this primary, unless the current one is still almost empty and the order is not forced.
-        SWITCH_WAL(5);
+        SWITCH_WAL(5),
+
+        /// Give the time of the last commit in this server's WAL in the text of the reply, which is empty if none is found.
+        LAST_COMMIT(10),
+
+        /// Give a checksum of this server's last WAL records before the LSN that is in the place of the slot, in decimal. The text of the
+        /// reply is empty if that WAL has been removed.
+        WAL_CHECKSUM(10),
+
+        /// Give this server's current time in the text of the reply.
+        READ_CLOCK(3);
 
         private final int seconds;
 

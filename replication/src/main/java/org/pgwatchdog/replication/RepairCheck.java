@@ -1,10 +1,8 @@
 package org.pgwatchdog.replication;
 
-import java.io.IOException;
 import java.time.Instant;
 import org.pgwatchdog.replication.epoch.FullRecord;
 import org.pgwatchdog.replication.member.RecordStore;
-import org.pgwatchdog.replication.membership.Member;
 import org.pgwatchdog.replication.report.WalEnd;
 import org.pgwatchdog.replication.rules.Report;
 import org.pgwatchdog.replication.rules.Rollback;
@@ -60,33 +58,18 @@ record RepairCheck(ManagedServer database, ClusterServers databases, Cluster clu
             throw postponed(
                     "it has written another timeline under an ID that the cluster has used too");
         }
-        long lostAt = record.members().find(own.backend()).map(Member::lostAt).orElse(0L);
-        if (lostAt > 0
-                && hasCommitAfter(
-                        history.divergenceOf(own, primary), own, Instant.ofEpochSecond(lostAt))) {
-            throw new StepFailure(
-                    Trouble.Code.HAS_LOST_COMMITS,
-                    "it may have commits from after the quorum was forced at another site, and is left as it is",
-                    "save the data that you need, then run: pgwatchdog database copy "
-                            + own.backend());
-        }
+        new ReturningMember(database, databases)
+                .requireNoLaterCommit(record, own, history.divergenceOf(own, primary));
         boolean mayHaveConfirmed =
                 record.promotions().mayHaveConfirmed(own) || !record.epoch().isReachedBy(primary);
         if (mayHaveConfirmed
-                && hasCommitAfter(history.divergenceOf(own, primary), own, Instant.MIN)) {
+                && new ServerQuestions(database)
+                        .hasCommit(history.divergenceOf(own, primary), own, Instant.MIN)) {
             throw new StepFailure(
                     Trouble.Code.HAS_LOST_COMMITS,
                     "it may have acknowledged commits that the primary lacks, and is left as it is",
                     "save the data that you need; to accept the loss, run: pgwatchdog database promote --force --to "
                             + primary.backend());
-        }
-    }
-
-    private boolean hasCommitAfter(long divergence, Report own, Instant since) throws StepFailure {
-        try {
-            return database.server().walContents().mayHaveCommit(divergence, WalEnd.of(own), since);
-        } catch (IOException e) {
-            throw StepFailure.of(e);
         }
     }
 

@@ -15,12 +15,14 @@ import org.pgwatchdog.replication.step.StepFailure;
 final class RewindRepair {
     private final StandbyActions actions;
     private final ManagedServer database;
+    private final ReturningMember returning;
     private final int backend;
 
     /// The primary's timeline if the last attempt found nothing to rewind, otherwise zero.
     private long foundNothingOn;
 
-    RewindRepair(StandbyActions actions, ManagedServer database) {
+    RewindRepair(StandbyActions actions, ManagedServer database, ReturningMember returning) {
+        this.returning = returning;
         this.actions = actions;
         this.database = database;
         this.backend = database.member().backend();
@@ -88,6 +90,7 @@ final class RewindRepair {
             throws StepFailure, ProgramContinues {
         ServerControl server = database.server();
         ServerRewind rewinder = server.rewinder();
+        boolean losesCommits = returning.losesCommits(basis);
         try {
             server.stop();
             DivergedWal kept =
@@ -99,6 +102,9 @@ final class RewindRepair {
                         "the server was not rewound, because the primary no longer answers");
             }
             actions.tell(true, describe(kept));
+            if (losesCommits && database.installed().isPresent()) {
+                database.installedServer().noteLostCommits(kept);
+            }
             rewinder.execute(kept, source, upstream);
         } catch (ProgramContinues e) {
             throw e;

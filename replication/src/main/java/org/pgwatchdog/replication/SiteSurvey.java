@@ -5,7 +5,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.stream.Stream;
 import org.pgwatchdog.command.scheduling.Scheduler;
+import org.pgwatchdog.replication.fitness.Assessment;
+import org.pgwatchdog.replication.fitness.ClusterFitness;
 import org.pgwatchdog.replication.member.MemberNode;
 import org.pgwatchdog.replication.membership.Member;
 import org.pgwatchdog.replication.membership.Members;
@@ -13,6 +17,7 @@ import org.pgwatchdog.replication.membership.SiteLag;
 import org.pgwatchdog.replication.membership.SiteState;
 import org.pgwatchdog.replication.rules.ClusterView;
 import org.pgwatchdog.replication.rules.Details;
+import org.pgwatchdog.replication.rules.Evidence;
 import org.pgwatchdog.replication.rules.Fitness;
 import org.pgwatchdog.replication.rules.Report;
 import org.pgwatchdog.replication.rules.Slots;
@@ -27,11 +32,13 @@ final class SiteSurvey {
 
     private final ClusterServers databases;
     private final Cluster cluster;
+    private final PrimaryClock clock;
     private final long started = Scheduler.now();
     private final Map<String, SiteLag> lags = new TreeMap<>();
     private volatile Map<String, SiteState> last = Map.of();
 
-    SiteSurvey(ClusterServers databases, Cluster cluster) {
+    SiteSurvey(ClusterServers databases, Cluster cluster, PrimaryClock clock) {
+        this.clock = clock;
         this.databases = databases;
         this.cluster = cluster;
     }
@@ -44,6 +51,9 @@ final class SiteSurvey {
                 view.inTouch() && view.primary() >= 0
                         ? databases.look(view.primary())
                         : Report.unknown(-1);
+        if (primary.is(Report.State.PRIMARY)) {
+            clock.read(databases, primary);
+        }
         Map<String, SiteState> found = new TreeMap<>();
         for (String site : members.sites()) {
             List<Integer> nodes = members.ids(one -> one.isAt(site) && one.is(Member.Stage.REMOTE));
@@ -97,8 +107,41 @@ final class SiteSurvey {
         } else if (lag.filter(it -> it.age().compareTo(LAG_MAX) > 0).isPresent()
                 || streaming.stream().noneMatch(Fitness::replaysPromptly)) {
             obstacle = "it has not caught up with the primary";
+        } else {
+            obstacle =
+                    whyUnfit(
+                                    cluster.evidence()
+                                            .map(EvidenceSource::last)
+                                            .orElse(Evidence.NONE),
+                                    fit)
+                            .orElse("");
         }
-        return new SiteState(site, "standby", nodes, lag, obstacle);
+        return new SiteState(
+                site, "standby", nodes, lag, obstacle, lackOfAddress(members, site).orElse(""));
+    }
+
+    /// Why these hosts of one site could not serve the applications; empty if one is fit to lead, and one to have the primary.
+    static Optional<String> whyUnfit(Evidence evidence, List<Integer> hosts) {
+        var fitness = new ClusterFitness(evidence);
+        return Stream.<Function<Integer, Assessment>>of(fitness::asLeader, fitness::asPrimary)
+                .map(role -> hosts.stream().map(role).toList())
+                .filter(all -> !all.isEmpty() && all.stream().allMatch(Assessment::isUnfit))
+                .map(all -> all.getFirst().reason().toString())
+                .findFirst();
+    }
+
+    /// The warning about a site that has no virtual IP although the active one has. That can be intended.
+    Optional<String> lackOfAddress(Members members, String site) {
+        MemberNode node = cluster.memberNode().orElseThrow();
+        List<Integer> connected = members.ids(one -> one.isAt(site) && node.isConnected(one.id()));
+        return Optional.of(
+                        "site "
+                                + site
+                                + " has no virtual IP, so clients must connect to its hosts while it is active")
+                .filter(_ ->
+                        !connected.isEmpty()
+                                && connected.stream().noneMatch(node::hasVirtualIp)
+                                && members.voters().stream().anyMatch(node::hasVirtualIp));
     }
 
     /// The result of the last survey. Returns at once.
@@ -127,7 +170,7 @@ final class SiteSurvey {
         MemberNode node = cluster.memberNode().orElseThrow();
         String wait =
                 node.awaitsOtherSite() && nodes.contains(node.id())
-                        ? "this host has not reached the other site since its boot; if that site has not been activated, run: pgwatchdog site switchover "
+                        ? "this host has not reached the other site since its boot; if that site has not been activated, run: pgwatchdog site start "
                                 + site
                         : "";
         return members.yieldingSite().isEmpty()

@@ -71,17 +71,29 @@ final class SiteSwitchover {
 
     /// Carries out an operator's command during a site switchover.
     void request(Members members, String site) throws StepFailure {
+        if (!endsByItself(members, site) && !settle(members, site)) {
+            throw StepFailure.of(whyNotSettled(members, site, databases.records().known()));
+        }
+    }
+
+    /// Makes the checks of [#request] with this node's copy of the record. Changes nothing.
+    void check(Members members, String site) throws StepFailure {
+        FullRecord record = databases.records().known();
+        if (!endsByItself(members, site) && !record.maySettleAt(site)) {
+            throw StepFailure.of(whyNotSettled(members, site, record));
+        }
+    }
+
+    private boolean endsByItself(Members members, String site) throws StepFailure {
         if (site.equals(members.activeSite()) && canProceed()) {
-            return;
+            return true;
         }
         if (!site.equals(members.siteOf(exchange.node().id()))) {
             throw StepFailure.of(
                     "a site switchover is in progress; "
                             + advice(members, databases.records().known()));
         }
-        if (!settle(members, site)) {
-            throw StepFailure.of(whyNotSettled(members, site, databases.records().known()));
-        }
+        return false;
     }
 
     private static String whyNotSettled(Members members, String site, FullRecord record) {

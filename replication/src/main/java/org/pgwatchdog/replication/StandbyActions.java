@@ -66,7 +66,8 @@ final class StandbyActions {
         this.cluster = cluster;
         this.backend = database.member().backend();
         this.rebuild = new Rebuild(this, database, databases, cluster);
-        this.rewindRepair = new RewindRepair(this, database);
+        this.rewindRepair =
+                new RewindRepair(this, database, new ReturningMember(database, databases));
         this.timelineSwitch = new TimelineSwitch(database);
         this.checkpoint = new BackgroundCheckpoint(database.session());
     }

@@ -46,6 +46,7 @@ final class StandbySupervisor implements AutoCloseable {
 
     private final Upkeep upkeep;
     private final StandbyActions actions;
+    private final ReturningMember returning;
     private final Optional<ArchiveBacklog> backlog;
     private final Optional<InheritedWal> inherited;
     private final BooleanSupplier responsible;
@@ -53,6 +54,7 @@ final class StandbySupervisor implements AutoCloseable {
     private final long started = Scheduler.now();
     private final AtomicReference<Upkeep.Order> ordered = new AtomicReference<>(Upkeep.Order.NONE);
     private volatile Trouble trouble = Trouble.NONE;
+    private volatile Trouble discardedCommits = Trouble.NONE;
     private volatile boolean busy;
     private volatile boolean rewinds;
     private volatile boolean closed;
@@ -96,6 +98,7 @@ final class StandbySupervisor implements AutoCloseable {
                         databases.limits());
         upkeep.permanentSlotsAre(plan.slotPolicy().permanent());
         this.actions = new StandbyActions(database, databases, cluster);
+        this.returning = new ReturningMember(database, databases);
         this.backlog = database.installed().map(ArchiveBacklog::new);
         this.inherited =
                 database.installed()
@@ -197,6 +200,7 @@ final class StandbySupervisor implements AutoCloseable {
                         .details()
                         .with(backlog.map(ArchiveBacklog::warning).orElse(Trouble.NONE))
                         .with(inherited.map(InheritedWal::warning).orElse(Trouble.NONE))
+                        .with(discardedCommits)
                         .with(databases.foreignStandbyOf(report))
                         .with(databases.repeatedFailovers().warningFor(report)));
     }
@@ -238,6 +242,7 @@ final class StandbySupervisor implements AutoCloseable {
         Upkeep.Step step =
                 upkeep.next(Polling.since(started), view, own, source.report(), source.history());
         publish();
+        discardedCommits = returning.warning();
         tellNewWarnings(withWarnings(own));
         if (view.inTouch() && own.streamsFrom(view.primary())) {
             backlog.ifPresent(it -> it.advance(own.timeline()));
@@ -300,6 +305,9 @@ final class StandbySupervisor implements AutoCloseable {
         Trouble result = Trouble.NONE;
         rewinds = step == Upkeep.Step.REWIND;
         try {
+            if ((rewinds || step == Upkeep.Step.FOLLOW) && database.local().isPresent()) {
+                returning.requireCommonWal(basis);
+            }
             if (rewinds || (step == Upkeep.Step.COPY && upkeep.order() != Upkeep.Order.COPY)) {
                 requireNoLoss(basis);
             }
@@ -315,6 +323,11 @@ final class StandbySupervisor implements AutoCloseable {
                     upkeep.order() == Upkeep.Order.COPY ? requested : RebuildRequest.COPY);
         } catch (StepFailure e) {
             result = e.trouble();
+            if (result.code() == Trouble.Code.HAS_LOST_COMMITS
+                    || (rewinds && result.code() == Trouble.Code.SECOND_PRIMARY)) {
+                // A server that is left to an operator is started, so that its data can be saved.
+                actions.startAfterFailure();
+            }
         } finally {
             rewinds = false;
         }
@@ -351,16 +364,8 @@ final class StandbySupervisor implements AutoCloseable {
         }
     }
 
-    /// A server that is left to an operator is started, so that its data can be saved.
     private void requireNoLoss(StandbyActions.Basis basis) throws StepFailure {
-        try {
-            new RepairCheck(database, databases, cluster).requireNoLoss(basis);
-        } catch (StepFailure e) {
-            if (e.trouble().code() == Trouble.Code.HAS_LOST_COMMITS) {
-                actions.startAfterFailure();
-            }
-            throw e;
-        }
+        new RepairCheck(database, databases, cluster).requireNoLoss(basis);
     }
 
     /// A blocked replay comes and goes with ordinary queries, so it is shown only in the status.

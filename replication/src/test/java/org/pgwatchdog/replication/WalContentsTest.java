@@ -6,7 +6,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.nio.file.Files;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Tag;
@@ -74,6 +77,40 @@ final class WalContentsTest {
             assertThatThrownBy(() -> wal.afterReplay(new WalPosition(1, SEGMENT), 0))
                     .as("recycled WAL is not damaged")
                     .hasMessageContaining("restartpoint");
+        }
+    }
+
+    @Test
+    void theLastCommitIsFoundAndTwinTimelinesHaveDifferentChecksums() throws Exception {
+        try (Faults faults =
+                new Faults(new Trio("autovacuum = off", "wal_keep_size = 64MB").form())) {
+            Trio trio = faults.trio();
+            Instant before = Instant.now();
+            trio.sql(0, "INSERT INTO written VALUES (1)");
+            Instant after = Instant.now();
+            trio.sql(
+                    0,
+                    "SELECT pg_logical_emit_message(false, '', repeat('x', %d)), pg_switch_wal()"
+                            .formatted(3 * SEGMENT));
+            trio.stop(0, "fast");
+            List<WalPosition> ends = new ArrayList<>();
+            for (int twin : List.of(1, 2)) {
+                assertThat(trio.sql(twin, "SELECT pg_promote()")).isEqualTo("t");
+                ends.add(new WalPosition(2, faults.flushed(twin)));
+            }
+            List<WalPosition> history = trio.server(1).storedWal().history();
+            assertThat(trio.server(2).storedWal().history()).isEqualTo(history);
+            WalContents one = trio.server(1).walContents();
+            WalContents other = trio.server(2).walContents();
+            var switchPoint = new WalPosition(2, history.getLast().offset());
+            WalPosition common =
+                    Collections.min(ends, Comparator.comparingLong(WalPosition::offset));
+
+            assertThat(one.lastCommit(switchPoint).orElseThrow()).isBetween(before, after);
+            assertThat(one.checksum(switchPoint))
+                    .isPresent()
+                    .isEqualTo(other.checksum(switchPoint));
+            assertThat(one.checksum(common)).isPresent().isNotEqualTo(other.checksum(common));
         }
     }
 

@@ -102,7 +102,8 @@ public record ReplicationStatus(
                 .put("lagBytes", site.lag().map(SiteLag.Amount::bytes))
                 .put("lagMs", site.lag().map(lag -> lag.age().toMillis()))
                 .put("ready", site.obstacle().isEmpty())
-                .putOrNull("obstacle", site.obstacle());
+                .putOrNull("obstacle", site.obstacle())
+                .putOrNull("warning", site.warning());
     }
 
     /// The stage of a node as a member; empty if the members cannot change.

@@ -3,13 +3,13 @@ package org.pgwatchdog.daemon.members;
 import java.io.IOException;
 import java.net.Socket;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -47,6 +47,9 @@ public final class LocalMember implements MemberNode {
     /// How long a host that has accepted the connection may take to answer.
     private static final Duration ANSWER_MAX = Duration.ofSeconds(3);
 
+    /// No cluster reaches this generation, and the record could not store one that is much later. Its terms are ignored.
+    private static final long GENERATION_MAX = 900_000_000;
+
     private final Node node;
     private final MembersFile file;
     private final MemberFiles files;
@@ -64,6 +67,7 @@ public final class LocalMember implements MemberNode {
     ///
     /// @param settings returns the settings in force
     /// @param acceptsWrites whether a primary on this host may accept writes
+    /// @param highestTerm returns the highest election term of which this node knows
     public record Node(
             RunOptions options,
             Supplier<WatchdogSettings> settings,
@@ -72,6 +76,7 @@ public final class LocalMember implements MemberNode {
             RecordMembers records,
             BooleanSupplier acceptsWrites,
             Installer installer,
+            LongSupplier highestTerm,
             NoticeLog notices) {}
 
     /// @param installed the content of the [MembersFile]
@@ -189,13 +194,24 @@ public final class LocalMember implements MemberNode {
                         List.of(id()),
                         "",
                         node.acceptsWrites().getAsBoolean() || seesWorkingCluster(),
-                        "");
+                        "",
+                        List.of());
         if (isConnected(host.id())) {
             return node.peers()
                     .ask(NodeId.of(host.id()), MemberRequests.TYPE, request)
                     .orThrow()
                     .members();
         }
+        return askAsGuest(host, request);
+    }
+
+    @Override
+    public Members membersOf(Member host) throws IOException {
+        return askAsGuest(host, MemberRequest.list());
+    }
+
+    private Members askAsGuest(Member host, MemberRequest request) throws IOException {
+        WatchdogSettings settings = node.settings().get();
         NodeAddress address =
                 settings.cluster().nodes().stream()
                         .filter(one -> one.id().value() == host.id())
@@ -260,8 +276,19 @@ public final class LocalMember implements MemberNode {
     }
 
     @Override
-    public long wallClock() {
-        return Instant.now().getEpochSecond();
+    public long latestGenerationOfTerms() {
+        long generation = Event.MembersChanged.generationOf(node.highestTerm().getAsLong());
+        return generation < GENERATION_MAX ? generation : 0;
+    }
+
+    @Override
+    public boolean hasVirtualIp(int other) {
+        return other == id()
+                ? node.settings().get().vip().delegateIp().isPresent()
+                : snapshot()
+                        .flatMap(now -> now.node(other))
+                        .filter(one -> !one.delegateIp().isEmpty())
+                        .isPresent();
     }
 
     public SiteWait siteWait() {

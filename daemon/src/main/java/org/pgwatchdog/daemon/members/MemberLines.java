@@ -61,8 +61,12 @@ public record MemberLines(Members members, int model) {
                             before.keySet().stream()
                                     .filter(key -> key.matches("hostname[0-9]+"))
                                     .count();
-            after.remove(
-                    SynchronousSetting.COUNT, Integer.toString(Members.usualConfirmations(hosts)));
+            // setup writes this number only if it is above 1, so any other value is the operator's.
+            if (Members.usualConfirmations(hosts) > 1) {
+                after.remove(
+                        SynchronousSetting.COUNT,
+                        Integer.toString(Members.usualConfirmations(hosts)));
+            }
         }
         after.remove(WitnessSettings.KEY);
         for (Member member : members.all()) {

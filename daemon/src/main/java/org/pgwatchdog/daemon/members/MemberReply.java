@@ -15,13 +15,18 @@ import org.pgwatchdog.replication.membership.MembersText;
 /// @param members those that the answering node has afterwards
 /// @param connected the members with which it has a connection, including itself
 /// @param parameters the values that a new host must have, by their names without a number
-/// @param consequences what a forced change means, as sentences for the operator
+/// @param consequences what the change means, as sentences for the operator
+/// @param refusal why the command that was checked would be refused; empty if it would not. Release 0.3.0 has no such member
 public record MemberReply(
         String failure,
         Members members,
         List<Integer> connected,
         Map<String, String> parameters,
-        List<String> consequences) {
+        List<String> consequences,
+        String refusal) {
+    /// The key in `parameters` of the JSON of the cluster-wide [NodeParameters]. Only the reply to a list has it.
+    public static final String CLUSTER_WIDE = "cluster-wide";
+
     public static final Codec<MemberReply> CODEC = OrderJson.codec(MemberReply.class);
 
     public MemberReply {
@@ -29,6 +34,7 @@ public record MemberReply(
         connected = List.copyOf(connected);
         parameters = Map.copyOf(parameters);
         consequences = List.copyOf(consequences);
+        refusal = Objects.requireNonNullElse(refusal, "");
         // Root writes these values into files.
         if (members.isStored()) {
             members = MembersText.parse(MembersText.format(members));
@@ -36,7 +42,11 @@ public record MemberReply(
     }
 
     static MemberReply failed(String reason) {
-        return new MemberReply(reason, Members.NONE, List.of(), Map.of(), List.of());
+        return new MemberReply(reason, Members.NONE, List.of(), Map.of(), List.of(), "");
+    }
+
+    static MemberReply wouldRefuse(String reason) {
+        return new MemberReply("", Members.NONE, List.of(), Map.of(), List.of(), reason);
     }
 
     /// Returns this reply unless it is a refusal.

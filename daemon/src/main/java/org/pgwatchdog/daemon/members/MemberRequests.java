@@ -5,13 +5,16 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.pgwatchdog.bridge.conf.SynchronousSetting;
 import org.pgwatchdog.bridge.conf.WatchdogSettings;
 import org.pgwatchdog.core.model.ClusterSnapshot;
 import org.pgwatchdog.core.model.NodeAddress;
 import org.pgwatchdog.core.model.NodeId;
 import org.pgwatchdog.daemon.failover.OrderJson;
+import org.pgwatchdog.daemon.parameters.NodeParameters;
 import org.pgwatchdog.daemon.peer.RequestChannel;
 import org.pgwatchdog.daemon.peer.RequestFailure;
 import org.pgwatchdog.daemon.peer.RequestType;
@@ -21,6 +24,8 @@ import org.pgwatchdog.replication.member.MemberChanges;
 import org.pgwatchdog.replication.membership.Member;
 import org.pgwatchdog.replication.membership.Members;
 import org.pgwatchdog.replication.membership.MembersText;
+import org.pgwatchdog.replication.membership.Objection;
+import org.pgwatchdog.replication.membership.Outlook;
 import org.pgwatchdog.replication.step.StepFailure;
 
 /// Answers the [MemberRequest]s of operators, other nodes and guests. Thread-safe; blocks, with a limit.
@@ -67,38 +72,44 @@ public record MemberRequests(LocalMember local, Optional<MemberChanges> changes)
     }
 
     private MemberReply answer(MemberRequest request, boolean mayForward) {
-        if (changes.isEmpty()) {
-            return MemberReply.failed(
-                    "this command needs a cluster with "
-                            + LocalMember.obstacle(settings()).orElse("a bridge")
-                            + "; see docs/operate/hosts-by-hand.md");
-        }
         try {
-            boolean isForLeader =
-                    request.kind() == MemberRequest.Kind.ADD
-                            || request.kind() == MemberRequest.Kind.REMOVE
-                            || beginsSiteSwitchover(request);
-            if (isForLeader && mayForward) {
+            MemberChanges members =
+                    changes.orElseThrow(() ->
+                            StepFailure.of(
+                                    "this command needs a cluster with "
+                                            + LocalMember.obstacle(settings()).orElse("a bridge")
+                                            + "; see docs/operate/hosts-by-hand.md"));
+            if (isForLeader(request) && mayForward) {
                 return local.node().peers().ask(leader(), TYPE, request);
             }
-            List<String> consequences = carryOut(request, changes.get());
+            Outlook outlook = carryOut(request, members);
             return new MemberReply(
                     "",
-                    changes.get().exchange(Members.NONE),
+                    members.exchange(Members.NONE),
                     local.connected(),
-                    parameters(),
-                    consequences);
-        } catch (StepFailure | RequestFailure e) {
+                    parameters(request),
+                    outlook.consequences(),
+                    outlook.refusal());
+        } catch (StepFailure e) {
+            String reason = String.valueOf(e.getMessage());
+            return request.kind().isCheck()
+                    ? MemberReply.wouldRefuse(reason)
+                    : MemberReply.failed(reason);
+        } catch (RequestFailure e) {
             return MemberReply.failed(String.valueOf(e.getMessage()));
         }
     }
 
-    private boolean beginsSiteSwitchover(MemberRequest request) {
+    private boolean isForLeader(MemberRequest request) {
         Members members = local.installed();
-        return request.kind() == MemberRequest.Kind.SWITCH_SITE
-                && members.isStored()
-                && members.yieldingSite().isEmpty()
-                && !members.activeSite().equals(request.site());
+        return switch (request.kind()) {
+            case ADD, REMOVE, CHECK_REMOVE, CANCEL_REMOVAL -> true;
+            case SWITCH_SITE, CHECK_SWITCH_SITE ->
+                    members.isStored()
+                            && members.yieldingSite().isEmpty()
+                            && !members.activeSite().equals(request.site());
+            case LIST, EXCHANGE, CHECK_FORCE, FORCE, START_SITE, CHECK_START_SITE -> false;
+        };
     }
 
     private NodeId leader() throws StepFailure {
@@ -110,19 +121,31 @@ public record MemberRequests(LocalMember local, Optional<MemberChanges> changes)
                                 "the cluster has no leader with a quorum; see pgwatchdog status"));
     }
 
-    private List<String> carryOut(MemberRequest request, MemberChanges members) throws StepFailure {
+    private Outlook carryOut(MemberRequest request, MemberChanges members) throws StepFailure {
+        Set<Objection> overridden = Objection.named(request.overridden());
+        List<String> consequences = List.of();
         switch (request.kind()) {
             case LIST -> {}
             case EXCHANGE -> exchange(request, members);
             case ADD -> add(request.host(), request.site(), members);
-            case SWITCH_SITE -> members.switchTo(request.site());
+            case SWITCH_SITE -> members.switchTo(request.site(), overridden);
+            case CHECK_SWITCH_SITE ->
+                    consequences = members.checkSwitchTo(request.site(), overridden);
+            case START_SITE -> members.startSite(request.site());
+            case CHECK_START_SITE -> consequences = members.checkStartSite(request.site());
             case REMOVE -> members.remove(request.nodes().getFirst());
-            case FORCE -> members.force(request.nodes());
+            case CHECK_REMOVE -> consequences = members.checkRemove(request.nodes().getFirst());
+            case CANCEL_REMOVAL -> members.cancelRemoval(request.nodes().getFirst());
+            case FORCE ->
+                    consequences =
+                            Stream.of(members.force(request.nodes(), overridden))
+                                    .filter(text -> !text.isEmpty())
+                                    .toList();
             case CHECK_FORCE -> {
-                return members.checkForce(request.nodes());
+                return members.checkForce(request.nodes(), overridden);
             }
         }
-        return List.of();
+        return Outlook.of(consequences);
     }
 
     private void exchange(MemberRequest request, MemberChanges members) {
@@ -168,10 +191,14 @@ public record MemberRequests(LocalMember local, Optional<MemberChanges> changes)
                         site);
     }
 
-    private Map<String, String> parameters() {
+    private Map<String, String> parameters(MemberRequest request) {
         WatchdogSettings settings = settings();
         NodeAddress own = settings.cluster().localAddress();
         return Map.of(
+                MemberReply.CLUSTER_WIDE,
+                request.kind() == MemberRequest.Kind.LIST
+                        ? OrderJson.text(NodeParameters.of(settings).withoutConfidential())
+                        : "",
                 "wd_port",
                 Integer.toString(own.wdPort()),
                 "pgpool_port",

@@ -64,7 +64,8 @@ public record NodeParameters(Map<String, String> values, Set<String> written) {
                         .collect(Collectors.toSet()));
     }
 
-    NodeParameters withoutConfidential() {
+    /// Without the values that are sent only over TLS.
+    public NodeParameters withoutConfidential() {
         Map<String, String> open = new HashMap<>(values);
         open.keySet().removeAll(CONFIDENTIAL);
         return new NodeParameters(open, written);

@@ -76,11 +76,16 @@ final class MemberLinesTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"1, false", "2, true"})
-    void onlyAnUnusualNumberOfConfirmationsIsKept(int count, boolean kept) throws IOException {
+    @CsvSource({"3, 1, true", "3, 2, true", "5, 1, true", "5, 2, false"})
+    void onlyTheNumberOfConfirmationsThatSetupWritesIsDropped(int hosts, int count, boolean kept)
+            throws IOException {
+        String more =
+                hosts == 3
+                        ? ""
+                        : "hostname3 = 'pg3'\nwd_port3 = 9000\npgpool_port3 = 9999\nhostname4 = 'pg4'\nwd_port4 = 9000\npgpool_port4 = 9999\n";
         WatchdogSettings settings =
                 MemberLines.applyTo(
-                        load(files("replication_synchronous_count = " + count)), MEMBERS);
+                        load(files(more + "replication_synchronous_count = " + count)), MEMBERS);
         assertThat(settings.writtenParameters().contains(SynchronousSetting.COUNT)).isEqualTo(kept);
     }
 
@@ -102,7 +107,8 @@ final class MemberLinesTest {
                                         "pg6'\nport = '1", 5432, "backend6", Member.FIRST_SITE),
                                 List.of(),
                                 Map.of(),
-                                List.of()))
+                                List.of(),
+                                ""))
                 .isInstanceOf(IllegalArgumentException.class);
     }
 }

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import org.pgwatchdog.database.WalPosition;
 
 /// What the WAL records in a server's `pg_wal` show. The server may be running. The methods block while they make progress.
@@ -38,4 +39,11 @@ public interface WalContents {
     ///
     /// @param since transactions that ended earlier by their primary's clock do not count
     boolean mayHaveCommit(long from, WalPosition to, Instant since) throws IOException;
+
+    /// The time of the last commit up to this position, by its primary's clock. Empty if the last segments have none.
+    Optional<Instant> lastCommit(WalPosition end) throws IOException;
+
+    /// A checksum of the last records that are complete at this LSN in the history of this timeline. Two servers with different
+    /// results have different WAL, even if their timeline histories are equal. Empty if that WAL has been removed.
+    OptionalLong checksum(WalPosition end) throws IOException;
 }

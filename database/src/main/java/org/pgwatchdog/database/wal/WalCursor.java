@@ -91,6 +91,11 @@ final class WalCursor {
                 && COMMITS.contains(header.get(INFO) & 0x70);
     }
 
+    /// After [#next] has succeeded: adds the header of that record, which contains the checksum of its data.
+    void addHeaderTo(CRC32C sum) {
+        sum.update(header.array());
+    }
+
     /// The time in the record for which [#isCommit] is true; [Instant#MAX] if its layout is unknown.
     Instant commitTime() {
         int offset = 0;

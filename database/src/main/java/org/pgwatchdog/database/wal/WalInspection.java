@@ -5,8 +5,12 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.Callable;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.zip.CRC32C;
 import org.pgwatchdog.database.TimelineHistory;
 import org.pgwatchdog.database.WalPosition;
 import org.pgwatchdog.database.files.Timeouts;
@@ -19,6 +23,9 @@ import org.pgwatchdog.database.timeline.WalContents;
 /// @param name limits the threads that wait for this server's disk
 public record WalInspection(WalFiles files, String name) implements WalContents {
     private static final Duration STALL_MAX = Duration.ofSeconds(10);
+
+    /// A search for a record ends this far before its starting point.
+    private static final long SEARCH_BYTES_MAX = 256 << 20;
 
     private record End(long lsn, boolean split) {}
 
@@ -86,6 +93,71 @@ public record WalInspection(WalFiles files, String name) implements WalContents 
                         from,
                         to,
                         record -> !record.isCommit() || record.commitTime().isBefore(since)));
+    }
+
+    @Override
+    public Optional<Instant> lastCommit(WalPosition end) throws IOException {
+        return limited(() -> {
+            var last = new AtomicReference<Optional<Instant>>(Optional.empty());
+            boolean _ =
+                    readLastSegment(
+                            end,
+                            WalCursor::isCommit,
+                            record -> last.set(Optional.of(record.commitTime())));
+            return last.get().filter(time -> !time.equals(Instant.MAX));
+        });
+    }
+
+    @Override
+    public OptionalLong checksum(WalPosition end) throws IOException {
+        return limited(() -> {
+            var sum = new CRC32C();
+            return readLastSegment(end, _ -> true, record -> record.addHeaderTo(sum))
+                    ? OptionalLong.of(sum.getValue())
+                    : OptionalLong.empty();
+        });
+    }
+
+    /// Reads the wanted records of the last segment in which one begins that is complete at this position.
+    ///
+    /// @return whether there is such a segment
+    private boolean readLastSegment(
+            WalPosition end, Predicate<WalCursor> wanted, Consumer<WalCursor> reader)
+            throws IOException {
+        try (WalPages pages = new WalPages(files, end.timeline())) {
+            long earliest = Math.max(0, end.offset() - SEARCH_BYTES_MAX);
+            boolean found = false;
+            for (long to = end.offset();
+                    !found && to > earliest;
+                    to = (to - 1) / pages.segmentSize() * pages.segmentSize()) {
+                long first = firstRecordOfSegment(pages, to);
+                if (first < 0) {
+                    return false;
+                }
+                WalCursor cursor = new WalCursor(pages, first);
+                while (cursor.end() < to && cursor.next() && cursor.end() <= end.offset()) {
+                    if (wanted.test(cursor)) {
+                        reader.accept(cursor);
+                        found = true;
+                    }
+                }
+            }
+            return found;
+        }
+    }
+
+    /// The start of the first record in the segment that has the byte before this LSN. Returns that LSN if no record begins before
+    /// it, and a negative value if a page is missing.
+    private static long firstRecordOfSegment(WalPages pages, long to) throws IOException {
+        for (long start = (to - 1) / pages.segmentSize() * pages.segmentSize();
+                start < to;
+                start += pages.pageSize()) {
+            long first = pages.read(start).map(WalPages.Page::firstRecord).orElse(-1L);
+            if (first < start + pages.pageSize()) {
+                return first;
+            }
+        }
+        return to;
     }
 
     private static boolean hasSegmentBefore(WalPages pages, long lsn) throws IOException {

@@ -122,6 +122,10 @@ final class Checker {
         return current;
     }
 
+    int indexOf(Branch branch) {
+        return branches.indexOf(branch);
+    }
+
     void strayed(Branch branch) {
         branches.add(branch);
     }

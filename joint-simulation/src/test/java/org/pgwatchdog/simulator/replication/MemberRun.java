@@ -3,6 +3,7 @@ package org.pgwatchdog.simulator.replication;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import org.pgwatchdog.core.model.WatchdogState;
@@ -64,10 +65,11 @@ final class MemberRun {
             long end = world.now() + FAULTS;
             world.faults.begin(FAULTS);
             while (world.now() < end) {
-                if (world.chance.below(2) == 0) {
-                    add();
-                } else {
-                    remove(world.chance.pick(ids()));
+                int id = world.chance.pick(ids());
+                switch (world.chance.below(5)) {
+                    case 0, 1 -> add();
+                    case 2, 3 -> remove(id);
+                    default -> removeAndCancel(id);
                 }
                 run.pass(world.chance.between(100, 10_000));
             }
@@ -118,7 +120,7 @@ final class MemberRun {
                 order(
                         kept.getFirst().host.daemon.orElseThrow(),
                         "force " + ids,
-                        node -> node.force(ids));
+                        node -> node.force(ids, Set.of()));
         run.passUntil(result::isDone);
         if (!result.join().isEmpty()) {
             throw new Checker.Complaint(UNFINISHED, result.join());
@@ -199,6 +201,13 @@ final class MemberRun {
         var _ = orderLeader("remove " + id, node -> node.remove(id));
     }
 
+    /// The second command can arrive at any stage of the removal.
+    private void removeAndCancel(int id) {
+        remove(id);
+        run.pass(world.chance.below(4000));
+        var _ = orderLeader("cancel " + id, node -> node.cancelRemoval(id));
+    }
+
     CompletableFuture<String> orderLeader(String title, Command command) {
         return world.cluster
                 .leader()
@@ -245,27 +254,30 @@ final class MemberRun {
     /// Nor can it leave while its successors are kept for an operator, who then follows the advice of the status.
     private void rebuildSuccessors() {
         Members members = world.checker.lastMembers();
-        if (members.isComplete()) {
-            return;
+        if (!members.isComplete()) {
+            members.ids(Member::isEligible)
+                    .forEach(id -> rebuildIfKept(id, Trouble.Code.SECOND_PRIMARY));
         }
-        for (int id : members.ids(Member::isEligible)) {
-            world.hosts
-                    .get(id)
-                    .daemon
-                    .filter(daemon -> daemon.trouble.code() == Trouble.Code.SECOND_PRIMARY)
-                    .ifPresent(daemon ->
-                            daemon.process.start(
-                                    "operator",
-                                    () ->
-                                            daemon.log(
-                                                    "OPERATOR copies: "
-                                                            + daemon.replication
-                                                                    .carryOut(
-                                                                            Order.of(
-                                                                                    Order.Kind.COPY,
-                                                                                    id))
-                                                                    .failure())));
-        }
+    }
+
+    /// Runs `database copy` if the status shows this problem.
+    void rebuildIfKept(int id, Trouble.Code problem) {
+        world.hosts
+                .get(id)
+                .daemon
+                .filter(daemon -> daemon.trouble.code() == problem)
+                .ifPresent(daemon ->
+                        daemon.process.start(
+                                "operator",
+                                () ->
+                                        daemon.log(
+                                                "OPERATOR copies: "
+                                                        + daemon.replication
+                                                                .carryOut(
+                                                                        Order.of(
+                                                                                Order.Kind.COPY,
+                                                                                id))
+                                                                .failure())));
     }
 
     /// A survivor's daemon is killed at about the moment at which a first attempt writes the record.
@@ -274,7 +286,11 @@ final class MemberRun {
         List<Integer> ids = kept.stream().map(one -> one.id).toList();
         SimHost first = kept.getFirst().host;
         var before = first.copy.record().members();
-        var result = order(first.daemon.orElseThrow(), "force " + ids, node -> node.force(ids));
+        var result =
+                order(
+                        first.daemon.orElseThrow(),
+                        "force " + ids,
+                        node -> node.force(ids, Set.of()));
         for (long end = world.now() + 30_000;
                 first.copy.record().members().equals(before)
                         && !result.isDone()

@@ -6,12 +6,14 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.pgwatchdog.replication.membership.Member;
 import org.pgwatchdog.replication.membership.Members;
 
 /// Changes of the members in fixed sequences. The cluster begins with A, B and C, and A has the primary and the leader.
@@ -132,11 +134,31 @@ final class MemberScenariosTest extends ScenarioFixture {
                     run.pass(10_000);
                     assertThat(refusalOf(node -> node.remove(b.id)))
                             .startsWith("too few of the remaining members");
-                    assertThat(refusalOf(node -> node.force(List.of(a.id))))
+                    assertThat(refusalOf(node -> node.force(List.of(a.id), Set.of())))
                             .startsWith("a majority of the members answers");
                     assertThat(members().isStored()).isFalse();
                 };
 
+        assertThat(play(Mutant.NONE, scenario)).isEmpty();
+    }
+
+    @Test
+    void aRemovalThatCannotEndIsCanceled() {
+        Runnable scenario =
+                () -> {
+                    for (SimPostgres standby : List.of(b, c)) {
+                        world.cluster.detach(standby.id);
+                        run.pass(5000);
+                    }
+                    assertThat(refusalOf(node -> node.remove(a.id))).isEmpty();
+                    run.pass(10_000);
+                    assertThat(members().is(a.id, Member.Stage.DRAINING)).isTrue();
+
+                    assertThat(refusalOf(node -> node.cancelRemoval(a.id))).isEmpty();
+                    run.awaitService(Checker.NOT_WELL, 5000);
+                    assertThat(members().isComplete()).isTrue();
+                    assertThat(members().voters()).containsExactly(0, 1, 2);
+                };
         assertThat(play(Mutant.NONE, scenario)).isEmpty();
     }
 

@@ -7,6 +7,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.LongStream;
@@ -98,6 +99,20 @@ record SimFiles(SimPostgres server) implements ServerFiles, WalContents, Timelin
         return !Instant.ofEpochMilli(server.branch.writtenAt).isBefore(since)
                 && LongStream.rangeClosed(from / RECORD_BYTES + 1, to.offset() / RECORD_BYTES)
                         .anyMatch(server.branch::isCommit);
+    }
+
+    @Override
+    public Optional<Instant> lastCommit(WalPosition end) {
+        return Optional.of(Instant.ofEpochMilli(server.branch.writtenAt));
+    }
+
+    /// The branch on which a record was written stands for its contents.
+    @Override
+    public OptionalLong checksum(WalPosition end) {
+        long record = end.offset() / RECORD_BYTES;
+        return record < server.oldest
+                ? OptionalLong.empty()
+                : OptionalLong.of(server.host.world().checker.indexOf(server.branch.at(record)));
     }
 
     @Override

@@ -69,6 +69,10 @@ final class SimHost {
         this.separatedUntil = new long[world.plan.hosts()];
     }
 
+    World world() {
+        return world;
+    }
+
     boolean isFrozen() {
         return world.now() < frozenUntil;
     }

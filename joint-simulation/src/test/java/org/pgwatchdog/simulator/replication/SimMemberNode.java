@@ -90,6 +90,11 @@ record SimMemberNode(SimDaemon daemon) implements MemberNode {
     }
 
     @Override
+    public Members membersOf(Member host) throws IOException {
+        return exchange(host, Members.NONE);
+    }
+
+    @Override
     public Members exchange(Member host, Members own) throws IOException {
         SimHost target = daemon.world.hosts.get(host.id());
         var network = new SimNodeCluster(daemon);
@@ -143,8 +148,13 @@ record SimMemberNode(SimDaemon daemon) implements MemberNode {
     }
 
     @Override
-    public long wallClock() {
-        return daemon.world.now() / 1000;
+    public long latestGenerationOfTerms() {
+        return Event.MembersChanged.generationOf(core().state().term());
+    }
+
+    @Override
+    public boolean hasVirtualIp(int node) {
+        return true;
     }
 
     @Override

@@ -3,6 +3,7 @@ package org.pgwatchdog.simulator.replication;
 import static org.pgwatchdog.simulator.replication.Branch.RECORD_BYTES;
 
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -105,6 +106,11 @@ record SimSession(SimDaemon daemon, SimPostgres server) implements ServerSession
                     case "recovery_target_timeline" -> "latest";
                     default -> throw new IllegalArgumentException(name + " is not simulated");
                 });
+    }
+
+    @Override
+    public Instant clock() throws SessionException {
+        return ask(() -> Instant.ofEpochMilli(daemon.world.now()));
     }
 
     @Override

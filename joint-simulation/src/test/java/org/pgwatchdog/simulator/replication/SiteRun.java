@@ -2,8 +2,10 @@ package org.pgwatchdog.simulator.replication;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.pgwatchdog.replication.membership.Member;
+import org.pgwatchdog.replication.rules.Trouble;
 
 /// A run with three hosts at one site, and one or three at a second site. Times are milliseconds.
 final class SiteRun {
@@ -19,7 +21,7 @@ final class SiteRun {
 
     final World world;
     final JointRun run;
-    private final MemberRun members;
+    final MemberRun members;
 
     SiteRun(World world) {
         this.world = world;
@@ -43,7 +45,7 @@ final class SiteRun {
                             members.order(
                                     host.daemon.get(),
                                     "settle at " + host.site,
-                                    node -> node.switchTo(host.site));
+                                    node -> node.switchTo(host.site, Set.of()));
                 } else {
                     var _ = beginSwitchover();
                 }
@@ -94,7 +96,8 @@ final class SiteRun {
             addSecondSite();
             List<SimPostgres> first = serversAt(Member.FIRST_SITE);
             cutLink(Integer.MAX_VALUE);
-            if (world.chance.below(2) == 0) {
+            boolean failsOver = world.chance.below(2) == 0;
+            if (failsOver) {
                 run.awaitService(LINK_MATTERS, 0);
                 world.faults.powerOff(world.databases.get(world.cluster.primary()));
                 run.awaitService(LINK_MATTERS, 12_000);
@@ -113,11 +116,25 @@ final class SiteRun {
             }
             cutLink(0);
             run.awaitService(LINK_MATTERS, 0);
+            if (failsOver) {
+                rebuildKeptServers(first);
+            }
             run.awaitRecovery("after the return of the first site");
             var _ = beginSwitchover();
             run.pass(8000);
             members.awaitCompletion();
         });
+    }
+
+    /// The clock of a lost site's later primary is unknown, so its commits are left to the operator, who follows the advice of the status.
+    private void rebuildKeptServers(List<SimPostgres> servers) {
+        for (long end = world.now() + FAULTS;
+                world.now() < end
+                        && !servers.stream()
+                                .allMatch(one -> one.streamsFrom(world.cluster.primary()));
+                run.pass(3000)) {
+            servers.forEach(one -> members.rebuildIfKept(one.id, Trouble.Code.HAS_LOST_COMMITS));
+        }
     }
 
     void addSecondSite() {
@@ -136,7 +153,7 @@ final class SiteRun {
                 world.checker.lastMembers().activeSite().equals(SECOND)
                         ? Member.FIRST_SITE
                         : SECOND;
-        return members.orderLeader("switch to " + site, node -> node.switchTo(site));
+        return members.orderLeader("switch to " + site, node -> node.switchTo(site, Set.of()));
     }
 
     List<SimPostgres> serversAt(String site) {

@@ -3,8 +3,10 @@ package org.pgwatchdog.simulator.replication;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
+import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.pgwatchdog.replication.membership.Member;
 
 /// Site switchovers with fixed sequences of faults.
 @Tag("slow")
@@ -29,6 +31,40 @@ final class SiteScenariosTest extends ScenarioFixture {
                     assertThat(second).anyMatch(SimPostgres::isPrimary);
                 };
 
+        assertThat(run.run(scenario)).isEmpty();
+    }
+
+    @Test
+    void aStaleSurvivorIsRefusedAndTheSecondSiteContinuesWithAllCommits() {
+        world = MemberRun.world(SEED, Mutant.NONE);
+        var sites = new SiteRun(world);
+        run = sites.run;
+        Runnable scenario =
+                () -> {
+                    sites.addSecondSite();
+                    List<SimPostgres> first = sites.serversAt(Member.FIRST_SITE);
+                    SimPostgres stale = first.getLast();
+                    world.faults.powerOff(stale);
+                    run.pass(10_000);
+                    first.subList(0, 2).forEach(world.faults::powerOff);
+                    world.faults.powerOn(stale);
+                    run.pass(FAILOVER);
+
+                    var refusal =
+                            sites.members.order(
+                                    stale.host.daemon.orElseThrow(),
+                                    "force",
+                                    node -> node.force(List.of(stale.id), Set.of()));
+                    run.passUntil(refusal::isDone);
+                    assertThat(refusal.join())
+                            .contains("To continue at site second", "--override newer-wal");
+                    assertThat(stale.host.members.recoveries()).isEmpty();
+
+                    stale.host.killDaemon();
+                    sites.members.force(sites.serversAt(SiteRun.SECOND));
+                    stale.host.startDaemon();
+                    first.subList(0, 2).forEach(world.faults::powerOn);
+                };
         assertThat(run.run(scenario)).isEmpty();
     }
 }

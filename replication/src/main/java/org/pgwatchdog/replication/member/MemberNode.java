@@ -23,8 +23,14 @@ public interface MemberNode {
     /// @throws IOException also if the host runs a release that cannot store members
     Members exchange(Member host, Members own) throws IOException;
 
+    /// Returns the members that a host has installed, without telling it those of this node.
+    Members membersOf(Member host) throws IOException;
+
     /// Whether the core has a connection with this node, or is this node.
     boolean isConnected(int node);
+
+    /// Whether this node is known to be configured with a virtual IP.
+    boolean hasVirtualIp(int node);
 
     /// The keepers of the cluster record, by node number. A witness store has a number that no node has.
     SortedMap<Integer, RecordMember> acceptors();
@@ -38,8 +44,8 @@ public interface MemberNode {
     /// Whether the operator has chosen how many standbys confirm each commit. Otherwise, that follows the number of members.
     boolean keepsConfirmations();
 
-    /// The time of this host in seconds since 1970, which is compared only with the times of commits.
-    long wallClock();
+    /// The latest generation of which this node has stored or heard a term. Returns at once.
+    long latestGenerationOfTerms();
 
     /// Whether this node must not lead, because another site may have been activated before its host booted.
     boolean awaitsOtherSite();

@@ -1,7 +1,11 @@
 package org.pgwatchdog.replication.membership;
 
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.pgwatchdog.replication.rules.ClusterRecord;
 import org.pgwatchdog.replication.rules.Report;
 import org.pgwatchdog.replication.rules.SynchronousMode;
@@ -9,17 +13,33 @@ import org.pgwatchdog.replication.rules.SynchronousMode;
 /// What a cluster loses if it continues on a minority of its hosts.
 ///
 /// @param record the latest version that the survivors know
+/// @param keepsPrimary whether the recorded primary keeps its role
 /// @param survivors the reports of the remaining standbys
 /// @param lastPrimary the last report of the primary that any of them has seen
 public record ForcedLoss(
-        ClusterRecord record, List<Integer> kept, List<Report> survivors, Report lastPrimary) {
+        ClusterRecord record,
+        List<Integer> kept,
+        boolean keepsPrimary,
+        List<Report> survivors,
+        Report lastPrimary) {
+    private static final DateTimeFormatter TIME =
+            DateTimeFormatter.ofPattern("yyyy-MM-dd HH:mm:ss 'UTC'").withZone(ZoneOffset.UTC);
+
     /// Returns sentences for the operator.
-    public List<String> describe(SynchronousMode mode) {
+    ///
+    /// @param lastCommit the time of the last commit in the survivor's WAL; empty if none was found
+    public List<String> describe(SynchronousMode mode, Optional<Instant> lastCommit) {
         List<String> lines =
                 new ArrayList<>(
                         List.of(
                                 known(),
                                 "it cannot be known whether the other hosts went on after their last contact with this one; any commits of that time are lost"));
+        lastCommit.ifPresent(time ->
+                lines.add(
+                        1,
+                        "the last commit that is kept is from "
+                                + TIME.format(time)
+                                + ", by the clock of the primary that wrote it"));
         if (kept.size() == 1) {
             lines.add(
                     "commits will be stored on one host only until you add another"
@@ -31,7 +51,7 @@ public record ForcedLoss(
     }
 
     private String known() {
-        if (kept.contains(record.primary())) {
+        if (keepsPrimary) {
             return "backend "
                     + record.primary()
                     + " is the latest known primary, and keeps all its commits";

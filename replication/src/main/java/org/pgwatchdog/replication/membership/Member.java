@@ -6,11 +6,15 @@ package org.pgwatchdog.replication.membership;
 /// @param port the port of its PostgreSQL server
 /// @param name its `application_name`
 /// @param site the label of its location
-/// @param lostAt when an operator declared its site lost, in seconds since 1970; zero if its server has followed the primary since
+/// @param lostAt when an operator declared its site lost, in seconds since 1970 by the clock of the last primary; [#LOST_AT_ANY_TIME] if
+///     that clock was not known. Zero if its server has followed the primary since
 public record Member(
         int id, String host, int port, String name, Stage stage, String site, long lostAt) {
     /// The site of the hosts with which a cluster has begun.
     public static final String FIRST_SITE = "main";
+
+    /// A value of [#lostAt] that precedes every commit.
+    public static final long LOST_AT_ANY_TIME = 1;
 
     /// A member at the first site.
     public Member(int id, String host, int port, String name, Stage stage) {

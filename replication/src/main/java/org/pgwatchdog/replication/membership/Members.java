@@ -173,14 +173,26 @@ public record Members(long generation, int nextId, List<String> recoveries, List
                 : descendsFrom(other);
     }
 
-    /// Whether both have a forced change that the other lacks, so that only an operator can choose between them.
+    /// Whether the two are separate clusters, because neither history of forced changes can replace the other one.
     public boolean conflictsWith(Members other) {
         return !descendsFrom(other) && !other.descendsFrom(this);
     }
 
-    /// Whether these members have gone through all forced changes of the others.
+    /// Whether these members have gone through all forced changes of the others, and the others accept any further ones.
     public boolean descendsFrom(Members other) {
+        return continuesRecoveriesOf(other) && !other.disowns(this);
+    }
+
+    private boolean continuesRecoveriesOf(Members other) {
         return Collections.indexOfSubList(recoveries, other.recoveries) == 0;
+    }
+
+    /// Whether those members have split from these by a change that a removed host has forced. That host had no right to decide.
+    public boolean disowns(Members forced) {
+        return forced.recoveries.size() > recoveries.size()
+                && forced.continuesRecoveriesOf(this)
+                && RecoveryId.nodeOf(forced.recoveries.get(recoveries.size())).stream()
+                        .anyMatch(node -> node < nextId && !has(node));
     }
 
     /// The next generation, with a new member that has the number [#nextId].
@@ -222,7 +234,7 @@ public record Members(long generation, int nextId, List<String> recoveries, List
     /// The members after an operator has declared all others lost. Those at other sites remain members, without a vote.
     ///
     /// @param kept members of one site
-    /// @param now the time in seconds since 1970
+    /// @param now see [Member#lostAt]
     public Members forcedTo(List<Integer> kept, String recovery, long now) {
         String site =
                 all.stream()
@@ -242,6 +254,11 @@ public record Members(long generation, int nextId, List<String> recoveries, List
                                         : one.in(Stage.REMOTE)
                                                 .withLostAt(one.lostAt() > 0 ? one.lostAt() : now))
                         .toList());
+    }
+
+    /// These members if their generation is later than that one, and otherwise the same hosts in the generation after it.
+    public Members laterThan(long other) {
+        return generation > other ? this : new Members(other + 1, nextId, recoveries, all);
     }
 
     private Members next(Stream<Member> members) {

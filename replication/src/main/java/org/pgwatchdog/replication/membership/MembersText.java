@@ -2,6 +2,7 @@ package org.pgwatchdog.replication.membership;
 
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.regex.Matcher;
@@ -59,7 +60,20 @@ public final class MembersText {
                 + ","
                 + String.join("-", members.recoveries())
                 + ","
-                + members.all().stream().map(MembersText::textOf).collect(Collectors.joining(","));
+                + formatList(members.all());
+    }
+
+    public static String formatList(List<Member> members) {
+        return members.stream().map(MembersText::textOf).collect(Collectors.joining(","));
+    }
+
+    /// Reads the result of [#formatList].
+    ///
+    /// @throws IllegalArgumentException for any other text
+    public static List<Member> parseList(String text) {
+        return text.isEmpty()
+                ? List.of()
+                : Stream.of(text.split(",", -1)).map(MembersText::memberOf).toList();
     }
 
     private static String textOf(Member one) {
@@ -89,9 +103,7 @@ public final class MembersText {
                         Stream.of(head.group(3).split("-", -1))
                                 .filter(id -> !id.isEmpty())
                                 .toList(),
-                        Stream.of(head.group(4).split(",", -1))
-                                .map(MembersText::memberOf)
-                                .toList());
+                        parseList(head.group(4)));
         int distinct = Set.copyOf(members.ids(one -> one.id() < members.nextId())).size();
         if (members.nextId() > Members.IDS
                 || distinct != members.all().size()

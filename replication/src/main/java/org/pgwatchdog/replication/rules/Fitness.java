@@ -36,7 +36,7 @@ public final class Fitness {
     ///
     /// @param primary the last report of the primary
     public static Optional<String> objection(Report standby, Report primary) {
-        if (BARRING.contains(standby.trouble().code())) {
+        if (preventsPromotion(standby.trouble())) {
             return Optional.of(standby.trouble().toString());
         }
         if (standby.has(Flag.NODE_UNREACHABLE)) {
@@ -62,6 +62,11 @@ public final class Fitness {
                                 + low.getFirst()
                                 + " is lower than on the primary; raise it and restart the standby")
                 : Optional.empty();
+    }
+
+    /// Whether this problem of a standby prevents its promotion without `--force`.
+    public static boolean preventsPromotion(Trouble trouble) {
+        return BARRING.contains(trouble.code());
     }
 
     /// Applies this node's failover priority for a backend to a report from another node. The backend is never promoted

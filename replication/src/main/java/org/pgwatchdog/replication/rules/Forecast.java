@@ -96,7 +96,8 @@ public record Forecast(
                 primary, successor, lossBytes, synchronous, reason, warnings, true, replayTime);
     }
 
-    Forecast with(List<Warning> more) {
+    /// The same forecast with further warnings.
+    public Forecast with(List<Warning> more) {
         List<Warning> all = Stream.concat(warnings.stream(), more.stream()).toList();
         return new Forecast(
                 primary, successor, lossBytes, synchronous, obstacle, all, unchecked, replayTime);

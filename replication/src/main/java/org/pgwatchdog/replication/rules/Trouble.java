@@ -61,7 +61,8 @@ public record Trouble(Code code, String cause, String remedy) {
         SETTING_IGNORED,
         CONFIGURATION_MISSED,
         CONFIGURATION_EDITED,
-        WAL_DAMAGED
+        WAL_DAMAGED,
+        COMMITS_DISCARDED
     }
 
     /// A trouble that only a new copy of the primary ends.

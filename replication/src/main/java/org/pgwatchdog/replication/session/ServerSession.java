@@ -1,5 +1,6 @@
 package org.pgwatchdog.replication.session;
 
+import java.time.Instant;
 import java.util.Map;
 import java.util.Optional;
 import org.pgwatchdog.database.Upstream;
@@ -38,6 +39,9 @@ public interface ServerSession extends AutoCloseable {
 
     /// Returns the running value of a parameter.
     String setting(String name) throws SessionException;
+
+    /// Returns the time with which the server would stamp a commit now.
+    Instant clock() throws SessionException;
 
     boolean isPrimary() throws SessionException;
 

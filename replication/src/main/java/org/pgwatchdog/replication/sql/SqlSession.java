@@ -3,6 +3,7 @@ package org.pgwatchdog.replication.sql;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -164,6 +165,14 @@ public final class SqlSession implements ServerSession {
     @Override
     public String setting(String name) throws SessionException {
         return sql.askValue("SELECT current_setting(" + Sql.literal(name) + ")");
+    }
+
+    @Override
+    public Instant clock() throws SessionException {
+        return Instant.ofEpochMilli(
+                Long.parseLong(
+                        sql.askValue(
+                                "SELECT (extract(epoch FROM clock_timestamp()) * 1000)::bigint")));
     }
 
     @Override

@@ -10,6 +10,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.pgwatchdog.replication.epoch.ForcedFields;
 import org.pgwatchdog.replication.epoch.FullCopy;
 import org.pgwatchdog.replication.epoch.FullRecord;
 import org.pgwatchdog.replication.rules.ClusterRecord;
@@ -105,6 +106,54 @@ class MembersTest {
             assertThat(stored.after(proposal(7, other))).as("SAFETY").isEqualTo(stored);
         }
         assertThat(stored.after(forcedAgain)).isEqualTo(forcedAgain);
+    }
+
+    @Test
+    void aChangeThatARemovedHostHasForcedIsVoid() {
+        Members forced = THREE.forcedTo(List.of(2), RecoveryId.of(-1, 2), 1);
+        Members grown = forced.adding("pg3", 5432, "backend3", Member.FIRST_SITE);
+        Members without = THREE.dropping(2);
+
+        for (Members other : List.of(forced, grown)) {
+            assertThat(without.disowns(other)).isTrue();
+            assertThat(other.supersedes(without) || other.disowns(without)).as("SAFETY").isFalse();
+            assertThat(proposal(5, without).after(proposal(6, other)))
+                    .as("SAFETY")
+                    .isEqualTo(proposal(5, without));
+        }
+        assertThat(forced.supersedes(THREE)).isTrue();
+        assertThat(forced.supersedes(THREE.dropping(1))).isTrue();
+    }
+
+    @Test
+    void aForcedChangeCountsForHostsThatDoNotKnowItsHostYet() {
+        Members forced =
+                THREE.adding("pg3", 5432, "backend3", "west")
+                        .forcedTo(List.of(3), RecoveryId.of(7, 3), 1);
+
+        assertThat(forced.supersedes(THREE)).isTrue();
+        assertThat(forced.supersedes(Members.NONE)).isTrue();
+    }
+
+    @Test
+    void theRecordRemembersTheExpelledHostsAndTheEarliestCommonTimeline() {
+        Members sites = THREE.adding("pg3", 5432, "backend3", "west");
+        Members first = sites.forcedTo(List.of(0, 1), "a1", 5);
+        Members second = first.forcedTo(List.of(0), "b2", 9);
+        FullRecord record =
+                ForcedFields.of(FullRecord.NONE)
+                        .after(sites, first, 4)
+                        .after(first, second, 7)
+                        .addTo(FullRecord.NONE.withMembers(second));
+
+        FullCopy read =
+                FullCopy.parse(FullCopy.proposal(new RecordCopy.Ballot(7, 1), record).format())
+                        .orElseThrow();
+
+        assertThat(ForcedFields.of(read.record()).commonTimeline()).hasValue(4);
+        assertThat(ForcedFields.of(read.record()).expelled())
+                .extracting(Member::host)
+                .containsExactly("pg2", "pg1");
     }
 
     private static FullCopy proposal(long round, Members members) {

@@ -76,6 +76,12 @@ final class DatabaseCommand extends CommandGroup {
         }
 
         @Override
+        Preview preview(Losses known) throws BadConfiguration {
+            return Preview.of(
+                    daemon, new Order(Order.Kind.CHECK_SWITCHOVER, -1, successor, "", true));
+        }
+
+        @Override
         boolean isConfirmed(Losses known) {
             return confirmed || LossWarning.acceptsLossOfSlots(known);
         }
@@ -105,6 +111,11 @@ final class DatabaseCommand extends CommandGroup {
             Reply unlogged = LossWarning.listUnlogged(daemon, -1);
             boolean isElsewhere = unlogged.succeeded() && unlogged.report().backend() < 0;
             return isElsewhere ? List.of() : known.ofSwitchover(unlogged);
+        }
+
+        @Override
+        Preview preview(Losses known) throws BadConfiguration {
+            return Preview.of(daemon, new Order(Order.Kind.CHECK_LEAVE, -1, -1, "", true));
         }
 
         @Override
@@ -156,6 +167,9 @@ final class DatabaseCommand extends CommandGroup {
                                 + " problems of the backend given with --to.")
         private boolean force;
 
+        @Option(names = "--yes", description = LossWarning.YES)
+        private boolean confirmed;
+
         private int successor;
         private int old;
         private int detached;
@@ -175,6 +189,20 @@ final class DatabaseCommand extends CommandGroup {
         @Override
         List<String> losses(Losses known) {
             return known.ofForcedPromotion();
+        }
+
+        @Override
+        Preview preview(Losses known) {
+            String reason = known.status().noPrimary();
+            return force || reason == null || needless().isPresent()
+                    ? Preview.ACCEPTED
+                    : Preview.refused(reason);
+        }
+
+        @Override
+        Optional<String> question() {
+            return Optional.of("Accept the loss of any transactions that the new primary lacks?")
+                    .filter(_ -> mayDiscard() && !confirmed);
         }
 
         @Override
@@ -253,6 +281,9 @@ final class DatabaseCommand extends CommandGroup {
                                 + " that no other server has.")
         private boolean force;
 
+        @Option(names = "--yes", description = LossWarning.YES)
+        private boolean confirmed;
+
         private int backend;
 
         @Override
@@ -263,6 +294,19 @@ final class DatabaseCommand extends CommandGroup {
         @Override
         List<String> losses(Losses known) {
             return discard || fromBackup ? known.ofDiscard(backend, force) : known.ofCopy(backend);
+        }
+
+        @Override
+        Preview preview(Losses known) {
+            return known.primary() == backend
+                    ? Preview.refused("backend " + backend + " is the primary")
+                    : Preview.ACCEPTED;
+        }
+
+        @Override
+        Optional<String> question() {
+            return Optional.of("Destroy the files of backend " + backend + "?")
+                    .filter(_ -> (discard || fromBackup) && !confirmed);
         }
 
         @Override

@@ -73,21 +73,25 @@ abstract class DatabaseStep extends DaemonCommand {
     }
 
     private int execute() throws IOException, BadConfiguration, InterruptedException {
-        Optional<Reply> byDaemon;
-        try {
-            byDaemon = askDaemon(prepared());
+        Order prepared;
+        try (var _ = new Interruption(Interruption.NOTHING_CHANGED)) {
+            prepared = prepared();
         } catch (Preparation.Failure e) {
             return print(ControlAnswer.failed(e.trouble().toString()));
         }
-        if (byDaemon.isPresent()) {
-            return finish(byDaemon.get(), this::ofDaemon);
+        try (var _ = new Interruption(Interruption.CONTINUES)) {
+            Optional<Reply> byDaemon = askDaemon(prepared);
+            if (byDaemon.isPresent()) {
+                return finish(byDaemon.get(), this::ofDaemon);
+            }
         }
         PrintWriter out = commandLine().getOut();
-        try (StandaloneReplication here =
-                new StandaloneReplication(
-                        daemon.settings(),
-                        UserFiles.keyFile(),
-                        line -> out.format("%s%n", hosts.label(line)).flush())) {
+        try (var _ = new Interruption("the change may be incomplete; repeat the command");
+                StandaloneReplication here =
+                        new StandaloneReplication(
+                                daemon.settings(),
+                                UserFiles.keyFile(),
+                                line -> out.format("%s%n", hosts.label(line)).flush())) {
             return finish(here.carryOut(order()), here::carryOut);
         }
     }

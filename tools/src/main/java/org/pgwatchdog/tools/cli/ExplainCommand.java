@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.pgwatchdog.command.files.DurableFiles;
 import org.pgwatchdog.command.files.FileMetadata;
@@ -11,8 +12,11 @@ import org.pgwatchdog.daemon.control.ControlAnswer;
 import org.pgwatchdog.daemon.control.ControlRequest;
 import org.pgwatchdog.daemon.explain.StoryPage;
 import org.pgwatchdog.daemon.explain.TakeoverReport;
+import org.pgwatchdog.daemon.failover.ReplicationStatus;
 import org.pgwatchdog.daemon.hosts.HostList;
 import org.pgwatchdog.daemon.json.JsonIn;
+import org.pgwatchdog.replication.rules.Trouble;
+import org.pgwatchdog.tools.client.Status;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -83,7 +87,7 @@ final class ExplainCommand extends DaemonCommand {
             return write(answer, html);
         }
         if (primary && answer.done()) {
-            return print(ControlAnswer.done(answer.text() + legend()));
+            return print(ControlAnswer.done(answer.text() + discardedCommits() + legend()));
         }
         boolean plain = which == null && !list && !primary && !json && html == null;
         return print(plain ? moreRecent(answer) : answer);
@@ -103,6 +107,7 @@ final class ExplainCommand extends DaemonCommand {
         return ControlAnswer.done(
                 "The most recent change was a change of the PostgreSQL primary.\n\n"
                         + change.text()
+                        + discardedCommits()
                         + legend()
                         + (takeover.done()
                                 ? "\n\nFor the latest takeover of the virtual IP, see pgwatchdog explain last"
@@ -118,6 +123,19 @@ final class ExplainCommand extends DaemonCommand {
         } catch (IOException failed) {
             return print(ControlAnswer.failed("cannot write " + file + ": " + failed));
         }
+    }
+
+    /// The loss of a forced promotion is known only when a lost server has returned and was rewound.
+    private String discardedCommits() throws IOException, BadConfiguration {
+        ControlAnswer status = daemon.ask(new ControlRequest.Status());
+        if (!status.done() || !status.data().isJsonObject()) {
+            return "";
+        }
+        return Status.of(status.data()).additionalWarnings().stream()
+                .filter(one ->
+                        one.code().equals(ReplicationStatus.word(Trouble.Code.COMMITS_DISCARDED)))
+                .map(one -> "\n\nOn backend " + one.backend() + ", " + one.cause() + ".")
+                .collect(Collectors.joining());
     }
 
     /// The hosts for the column `node` in the timeline of a promotion.

@@ -8,11 +8,13 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.IntPredicate;
 import org.pgwatchdog.daemon.control.ControlAnswer;
+import org.pgwatchdog.daemon.control.ControlClient;
 import org.pgwatchdog.daemon.json.JsonOut;
 import org.pgwatchdog.daemon.members.MemberReply;
 import org.pgwatchdog.daemon.members.MemberRequest;
 import org.pgwatchdog.replication.membership.Member;
 import org.pgwatchdog.replication.membership.Members;
+import org.pgwatchdog.replication.membership.Objection;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -21,7 +23,7 @@ import picocli.CommandLine.Option;
         name = "force-quorum",
         description = {
             "Continues on the remaining hosts after the loss of the majority.",
-            "Run it on one of the hosts that are kept. The other hosts of its site cease to be members, and other sites follow it when they return. The command shows what would be lost, and is refused while a majority answers.",
+            "Run it on one of the hosts that are kept. The other hosts of its site cease to be members, and other sites follow it when they return. The command shows what would be lost, and is refused while a majority answers. It also examines the servers of all sites first.",
             "WARNING: First make sure that the other hosts are down. If they are only cut off, both groups accept writes (docs/failover/failures.md)."
         },
         footer = {
@@ -37,7 +39,9 @@ final class ForceQuorumCommand extends DaemonCommand {
             description = "The hosts that remain, including this one.")
     private List<String> keep = new ArrayList<>();
 
-    @Option(names = "--dry-run", description = "Only show what would be lost.")
+    @Option(
+            names = "--dry-run",
+            description = "Only show what would be lost, and whether the command would be refused.")
     private boolean dryRun;
 
     @Option(
@@ -48,69 +52,119 @@ final class ForceQuorumCommand extends DaemonCommand {
     @Option(names = "--json", description = "Print the result as JSON.")
     private boolean json;
 
+    @Option(
+            names = "--override",
+            split = ",",
+            paramLabel = "REASON",
+            description =
+                    "Continue although another server answers as a primary (running-primary), no kept server can be the primary (no-database), or another server has more WAL (newer-wal).")
+    private List<String> overrides = new ArrayList<>();
+
+    private final Set<Integer> kept = new TreeSet<>();
+    private Set<Objection> overridden = Set.of();
+
     @Override
     public Integer call() throws IOException, BadConfiguration {
-        Set<Integer> kept = new TreeSet<>();
+        overridden =
+                Overrides.parse(
+                        this,
+                        overrides,
+                        Objection.RUNNING_PRIMARY,
+                        Objection.NO_DATABASE,
+                        Objection.NEWER_WAL);
         for (String host : keep) {
             kept.add(hosts.node(host));
         }
         if (kept.isEmpty()) {
             throw new BadConfiguration("pgwatchdog force-quorum: --keep names no host");
         }
-        MemberReply check =
-                daemon.members(MemberRequest.of(MemberRequest.Kind.CHECK_FORCE, List.copyOf(kept)));
-        Members members = check.members();
-        String site = members.siteOf(kept.iterator().next());
-        IntPredicate isNear = id -> members.siteOf(id).equals(site);
+        MemberReply check = check();
+        var preview = new Preview(check.consequences(), check.refusal(), "");
+        if (!dryRun && !check.refusal().isEmpty()) {
+            return print(ControlAnswer.failed(check.refusal()));
+        }
+        preview.printWarnings(this);
+        if (dryRun) {
+            return json
+                    ? print(document(check, Optional.empty()))
+                    : print(ControlAnswer.done(preview.verdict()));
+        }
+        if (!isConfirmed(check.members())) {
+            return print(
+                    ControlAnswer.failed(
+                            "nothing was changed; make sure that the other hosts are down, and confirm that with --yes"));
+        }
+        MemberReply result;
+        try (var _ =
+                new Interruption("the command continues in the daemon; see pgwatchdog status")) {
+            result = send(MemberRequest.Kind.FORCE);
+        }
+        String recovery = result.members().recoveries().getLast();
+        if (json) {
+            return print(document(check, Optional.of(recovery)));
+        }
+        String outcome =
+                result.consequences().stream()
+                        .findFirst()
+                        .orElse(
+                                "the cluster continues on "
+                                        + String.join(
+                                                ", ", hostsOf(check.members(), kept::contains)));
+        return print(outcome + " (recovery " + recovery + ")");
+    }
+
+    private MemberReply send(MemberRequest.Kind kind) throws IOException, BadConfiguration {
+        return daemon.members(MemberRequest.of(kind, List.copyOf(kept)).overriding(overridden));
+    }
+
+    /// A refusal that no option overrides is a failure even of a dry run, whose JSON then has only the reason.
+    private MemberReply check() throws IOException, BadConfiguration {
+        try {
+            return send(MemberRequest.Kind.CHECK_FORCE);
+        } catch (IOException e) {
+            if (dryRun && json && !(e instanceof ControlClient.UnreachableException)) {
+                int _ =
+                        print(
+                                new JsonOut()
+                                        .put("dryRun", true)
+                                        .put("refusal", hosts.label(String.valueOf(e.getMessage())))
+                                        .toString());
+            }
+            throw e;
+        }
+    }
+
+    private boolean isNear(Members members, int id) {
+        return members.areAtOneSite(id, kept.iterator().next());
+    }
+
+    private boolean isConfirmed(Members members) {
         List<String> lost =
                 hostsOf(
                         members,
                         id ->
                                 !kept.contains(id)
-                                        && (isNear.test(id)
+                                        && (isNear(members, id)
                                                 || !members.is(id, Member.Stage.REMOTE)));
-        List<String> remaining = hostsOf(check.members(), kept::contains);
-        check.consequences().forEach(line -> printProgress("warning: " + line));
-        Optional<String> recovery = Optional.empty();
-        if (!dryRun) {
-            if (!yes
-                    && !lost.isEmpty()
-                    && !(Terminal.isThere()
-                            && Terminal.confirms(
-                                    "Have you made sure that these hosts are down: "
-                                            + String.join(", ", lost)
-                                            + "?"))) {
-                return print(
-                        ControlAnswer.failed(
-                                "nothing was changed; make sure that the other hosts are down, and confirm that with --yes"));
-            }
-            recovery =
-                    Optional.of(
-                            daemon.members(
-                                            MemberRequest.of(
-                                                    MemberRequest.Kind.FORCE, List.copyOf(kept)))
-                                    .members()
-                                    .recoveries()
-                                    .getLast());
-        }
-        if (json) {
-            return print(
-                    new JsonOut()
-                            .put("dryRun", dryRun)
-                            .put("kept", remaining)
-                            .put("removed", hostsOf(members, isNear.and(id -> !kept.contains(id))))
-                            .put("consequences", check.consequences())
-                            .put("recovery", recovery)
-                            .toString());
-        }
-        return print(
-                recovery.map(id ->
-                                "the cluster continues on "
-                                        + String.join(", ", remaining)
-                                        + " (recovery "
-                                        + id
-                                        + ")")
-                        .orElse("dry run: nothing was changed"));
+        return yes
+                || lost.isEmpty()
+                || (Terminal.isThere()
+                        && Terminal.confirms(
+                                "Have you made sure that these hosts are down: "
+                                        + String.join(", ", lost)
+                                        + "?"));
+    }
+
+    private String document(MemberReply check, Optional<String> recovery) {
+        Members members = check.members();
+        return new JsonOut()
+                .put("dryRun", dryRun)
+                .put("kept", hostsOf(members, kept::contains))
+                .put("removed", hostsOf(members, id -> isNear(members, id) && !kept.contains(id)))
+                .put("consequences", check.consequences())
+                .put("recovery", recovery)
+                .putOrNull("refusal", hosts.label(check.refusal()))
+                .toString();
     }
 
     private static List<String> hostsOf(Members members, IntPredicate which) {

@@ -15,12 +15,15 @@ import picocli.CommandLine.Option;
 
 /// The step with which a command that can discard data begins. It says on standard error what would be lost, and how to keep it.
 final class LossWarning {
-    /// The description of the option `--yes` of a command that replaces the primary.
-    static final String YES = "Do not ask before logical replication slots are lost.";
+    /// The description of the option `--yes`.
+    static final String YES = "Do not ask for confirmation on a terminal.";
 
     private static final Duration STATUS_LIMIT = Duration.ofSeconds(10);
 
-    @Option(names = "--dry-run", description = "Only show what the command would discard.")
+    @Option(
+            names = "--dry-run",
+            description =
+                    "Only show what the command would discard, and whether it would be refused.")
     private boolean dryRun;
 
     /// Returns one sentence for each kind of data that would be lost.
@@ -28,11 +31,22 @@ final class LossWarning {
         List<String> losses(Losses known) throws BadConfiguration;
     }
 
+    /// Returns what the cluster says about the command.
+    interface Check {
+        Preview preview(Losses known) throws BadConfiguration;
+    }
+
+    boolean isDryRun() {
+        return dryRun;
+    }
+
     /// Prints the warnings.
     ///
-    /// @param isConfirmed whether to continue after them
+    /// @param check is asked only in a dry run
+    /// @param isConfirmed whether to continue after the warnings
     /// @return the exit code if the command ends here
-    OptionalInt show(DaemonCommand command, Subject subject, Predicate<Losses> isConfirmed)
+    OptionalInt show(
+            DaemonCommand command, Subject subject, Check check, Predicate<Losses> isConfirmed)
             throws BadConfiguration {
         Optional<Losses> known = status(command.daemon).map(Losses::new);
         if (known.isPresent()) {
@@ -47,30 +61,64 @@ final class LossWarning {
                     command,
                     "--dry-run needs the status of the running pgwatchdog; see pgwatchdog status");
         }
-        return dryRun || known.map(isConfirmed::test).orElse(true)
-                ? showNone(command)
+        if (dryRun) {
+            return conclude(command, check.preview(known.orElseThrow()));
+        }
+        return known.map(isConfirmed::test).orElse(true)
+                ? OptionalInt.empty()
                 : fail(command, "canceled");
     }
 
     /// The same for a command whose options let it discard nothing.
-    OptionalInt showNone(DaemonCommand command) {
-        return dryRun
-                ? OptionalInt.of(command.print("dry run: nothing was changed"))
-                : OptionalInt.empty();
+    OptionalInt showNone(DaemonCommand command, Check check) throws BadConfiguration {
+        if (!dryRun) {
+            return OptionalInt.empty();
+        }
+        Optional<Status> known = status(command.daemon);
+        return conclude(
+                command,
+                known.isPresent() ? check.preview(new Losses(known.get())) : Preview.ACCEPTED);
     }
 
-    /// The same for a command that replaces the primary by a switchover if it meets this condition.
+    private static OptionalInt conclude(DaemonCommand command, Preview preview) {
+        return OptionalInt.of(command.print(ControlAnswer.done(preview.verdict())));
+    }
+
+    /// The same for a change of the members, which replaces the primary by a switchover if it meets this condition.
     ///
-    /// @param confirmed whether the operator has accepted the loss of logical replication slots
-    OptionalInt showSwitchover(DaemonCommand command, Predicate<Losses> happens, boolean confirmed)
+    /// @param question what an operator at a terminal must confirm; if it is empty, only a loss of logical replication slots
+    /// @param confirmed whether the operator has answered in advance
+    OptionalInt showChange(
+            DaemonCommand command,
+            Preview preview,
+            Predicate<Losses> switchesOver,
+            String question,
+            boolean confirmed)
             throws BadConfiguration {
-        return show(
-                command,
-                known ->
-                        known.primary() >= 0 && happens.test(known)
-                                ? known.ofSwitchover(listUnlogged(command.daemon, known.primary()))
-                                : List.of(),
-                known -> confirmed || !happens.test(known) || acceptsLossOfSlots(known));
+        if (!dryRun && !preview.refusal().isEmpty()) {
+            return fail(command, preview.refusal());
+        }
+        preview.printWarnings(command);
+        OptionalInt end =
+                show(
+                        command,
+                        known ->
+                                known.primary() >= 0 && switchesOver.test(known)
+                                        ? known.ofSwitchover(
+                                                listUnlogged(command.daemon, known.primary()))
+                                        : List.of(),
+                        _ -> preview,
+                        known ->
+                                confirmed
+                                        || !question.isEmpty()
+                                        || !switchesOver.test(known)
+                                        || acceptsLossOfSlots(known));
+        return end.isPresent()
+                        || confirmed
+                        || question.isEmpty()
+                        || Terminal.confirms(command.hosts.label(question))
+                ? end
+                : fail(command, "canceled");
     }
 
     /// Asks an operator at a terminal. A script is never stopped.

@@ -1,5 +1,7 @@
 package org.pgwatchdog.tools.cli;
 
+import java.io.IOException;
+import org.pgwatchdog.daemon.control.ControlAnswer;
 import org.pgwatchdog.replication.Order;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -49,6 +51,19 @@ final class MaintenanceCommand extends CommandGroup {
                                 + " reached. PostgreSQL must be stopped on their hosts, because it"
                                 + " is not fenced there until they rejoin the cluster.")
         private boolean force;
+
+        @Option(names = "--yes", description = LossWarning.YES)
+        private boolean confirmed;
+
+        @Override
+        int run() throws IOException, BadConfiguration, InterruptedException {
+            return !force
+                            || confirmed
+                            || Terminal.confirms(
+                                    "Is PostgreSQL stopped on every host whose pgwatchdog cannot be reached?")
+                    ? super.run()
+                    : print(ControlAnswer.failed("canceled"));
+        }
 
         @Override
         Order order() {

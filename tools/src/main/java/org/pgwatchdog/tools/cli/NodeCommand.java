@@ -10,10 +10,13 @@ import org.pgwatchdog.command.files.DurableFiles;
 import org.pgwatchdog.command.files.FileMetadata;
 import org.pgwatchdog.command.time.TimeLimit;
 import org.pgwatchdog.command.time.Waits;
+import org.pgwatchdog.daemon.control.ControlAnswer;
 import org.pgwatchdog.daemon.members.LocalMember;
 import org.pgwatchdog.daemon.members.MemberLines;
+import org.pgwatchdog.daemon.members.MemberReply;
 import org.pgwatchdog.daemon.members.MemberRequest;
 import org.pgwatchdog.daemon.members.MembersFile;
+import org.pgwatchdog.replication.membership.Member;
 import org.pgwatchdog.replication.membership.Members;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -35,7 +38,7 @@ final class NodeCommand extends CommandGroup {
             name = "remove",
             description = {
                 "Removes a running or failed host from the cluster.",
-                "Run it on any host. The cluster first moves the primary and the virtual IP away, which ends the sessions there. It then stops pgwatchdog and PostgreSQL on that host, and keeps its data. The removal continues if this command is interrupted."
+                "Run it on any host. The cluster first moves the primary and the virtual IP away, which ends the sessions there. It then stops pgwatchdog and PostgreSQL on that host, and keeps its data. On a terminal, the command asks first. The removal continues if the command is interrupted."
             },
             footer = "  pgwatchdog node remove pg3")
     static final class Remove extends DaemonCommand {
@@ -50,12 +53,44 @@ final class NodeCommand extends CommandGroup {
         @Option(names = "--yes", description = LossWarning.YES)
         private boolean confirmed;
 
+        @Option(
+                names = "--cancel",
+                description = "Keep a host whose removal is still in the stage draining.")
+        private boolean cancel;
+
         @Override
         public Integer call() throws IOException, BadConfiguration {
             int id = hosts.node(host);
+            if (cancel) {
+                return cancel(id);
+            }
             OptionalInt end =
-                    warning.showSwitchover(this, known -> known.primary() == id, confirmed);
-            return end.isPresent() ? end.getAsInt() : remove(id);
+                    warning.showChange(
+                            this,
+                            Preview.of(
+                                    daemon,
+                                    MemberRequest.of(MemberRequest.Kind.CHECK_REMOVE, List.of(id))),
+                            known -> known.primary() == id,
+                            "Remove node " + id + " from the cluster?",
+                            confirmed);
+            if (end.isPresent()) {
+                return end.getAsInt();
+            }
+            try (var _ =
+                    new Interruption(
+                            "the removal continues; while the host is draining, the option --cancel ends it")) {
+                return remove(id);
+            }
+        }
+
+        private int cancel(int id) throws IOException, BadConfiguration {
+            if (warning.isDryRun()) {
+                throw usageError("--cancel cannot be used with --dry-run");
+            }
+            MemberReply _ =
+                    daemon.members(
+                            MemberRequest.of(MemberRequest.Kind.CANCEL_REMOVAL, List.of(id)));
+            return print(ControlAnswer.done("node " + id + " remains a member"));
         }
 
         private int remove(int id) throws IOException, BadConfiguration {
@@ -74,6 +109,9 @@ final class NodeCommand extends CommandGroup {
                     }
                     throw e;
                 }
+                if (members.is(id, Member.Stage.ACTIVE) && members.generation() > begun) {
+                    throw new IOException("the removal of " + name + " has been canceled");
+                }
                 if (!members.has(id) && members.generation() >= begun) {
                     return print(
                             name
@@ -86,7 +124,7 @@ final class NodeCommand extends CommandGroup {
             } while (!time.spent() && Waits.sleep(PAUSE));
             throw new IOException(
                     name
-                            + " has not been removed yet, but the cluster keeps trying; see pgwatchdog status on the leader");
+                            + " has not been removed yet, but the cluster keeps trying; see pgwatchdog status on the leader. To keep the host, repeat the command with --cancel");
         }
     }
 

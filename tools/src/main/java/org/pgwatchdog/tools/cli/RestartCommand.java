@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import org.pgwatchdog.daemon.control.ControlAnswer;
 import org.pgwatchdog.daemon.control.ControlRequest;
@@ -39,11 +40,19 @@ final class RestartCommand extends DaemonCommand {
         if (!answer.done()) {
             return print(answer);
         }
-        List<Integer> backends =
-                Status.of(answer.data()).backends().stream()
-                        .filter(one -> one.replication() != null)
-                        .map(Status.Backend::id)
-                        .toList();
+        Status status = Status.of(answer.data());
+        List<Integer> backends = new ArrayList<>();
+        for (Status.Backend backend : status.backends()) {
+            Status.Replication replication = backend.replication();
+            if (replication != null && !replication.streaming() && isRemote(status, backend.id())) {
+                printProgress(
+                        "warning: backend "
+                                + backend.id()
+                                + " is not restarted, because it is at another site and does not follow the primary; repeat the command when it does");
+            } else if (replication != null) {
+                backends.add(backend.id());
+            }
+        }
         if (backends.isEmpty()) {
             return print(
                     ControlAnswer.failed(
@@ -56,11 +65,19 @@ final class RestartCommand extends DaemonCommand {
                         backends,
                         order -> DatabaseStep.send(socket, order),
                         line -> out.format("%s%n", Terminal.harmless(hosts.label(line))).flush());
-        try (var _ = new LongStepOutput(this::printProgress, -1).watching(socket)) {
+        try (var _ =
+                        new Interruption(
+                                "the current step continues, but no further server is restarted; repeat the command");
+                var _ = new LongStepOutput(this::printProgress, -1).watching(socket)) {
             return print(DatabaseStep.answerOf(restart.run(allowDifferences, dryRun)));
         } catch (UncheckedIOException e) {
             throw new IOException(
                     "the restart was interrupted, and can be repeated: " + e.getMessage(), e);
         }
+    }
+
+    private static boolean isRemote(Status status, int id) {
+        return status.nodes().stream()
+                .anyMatch(node -> node.id() == id && "remote".equals(node.stage()));
     }
 }

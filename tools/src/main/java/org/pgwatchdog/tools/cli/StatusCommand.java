@@ -95,7 +95,12 @@ final class StatusCommand extends DaemonCommand {
         BackendAnswers answers = BackendAnswers.of(status.backends());
         List<HistoryEntry> warnings = warnings(BackendTrouble.in(status.backends(), answers));
         return StatusText.of(
-                status, answers, warnings, Terminal.hasColours(), ZoneId.systemDefault());
+                status,
+                answers,
+                warnings,
+                LostMajority.refusal(status, daemon),
+                Terminal.hasColours(),
+                ZoneId.systemDefault());
     }
 
     private List<HistoryEntry> warnings(BackendTrouble trouble)

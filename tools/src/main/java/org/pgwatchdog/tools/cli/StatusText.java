@@ -34,9 +34,6 @@ final class StatusText {
             Pattern.compile(
                     "(?<!pgwatchdog database(?: copy| follow)?) (?!database (?:copy|follow) )");
 
-    /// After this time without a majority, the status names the command that continues without it.
-    private static final long LASTING_LOSS_MILLIS = 30_000;
-
     private static final int WIDTH = 80;
     private static final int LABEL = 10;
     private static final DateTimeFormatter TIME =
@@ -50,10 +47,12 @@ final class StatusText {
     private final Status status;
     private final Status.Vip vip;
     private final ClusterHosts hosts;
+    private final String forceRefusal;
     private final boolean colours;
     private final ZoneId zone;
 
-    private StatusText(Status status, boolean colours, ZoneId zone) {
+    private StatusText(Status status, String forceRefusal, boolean colours, ZoneId zone) {
+        this.forceRefusal = forceRefusal;
         this.status = status;
         this.vip = status.vip();
         this.hosts = status.hosts();
@@ -62,15 +61,17 @@ final class StatusText {
     }
 
     /// @param warnings what may explain it, the oldest first
+    /// @param forceRefusal see [LostMajority#refusal]
     /// @param colours whether to use the terminal's escape sequences for colours
     /// @param zone the time zone for displayed times
     static String of(
             Status status,
             BackendAnswers answers,
             List<HistoryEntry> warnings,
+            String forceRefusal,
             boolean colours,
             ZoneId zone) {
-        StatusText shown = new StatusText(status, colours, zone);
+        StatusText shown = new StatusText(status, forceRefusal, colours, zone);
         shown.cluster();
         shown.surroundings();
         shown.text.append('\n');
@@ -169,42 +170,28 @@ final class StatusText {
                         more(
                                 "node " + node.id() + " is in the stage " + node.stage(),
                                 Tone.DOUBTFUL));
-        if (!quorum.exists()) {
-            lostMajority(quorum);
-        }
+        lostMajority();
         if (quorum.witnessStore() != null) {
             witnessStore(quorum.witnessStore());
         }
     }
 
-    private void lostMajority(Status.Quorum quorum) {
-        List<Node> remaining =
-                status.nodes().stream()
-                        .filter(node -> status.isLocal(node) || node.reachable())
-                        .filter(status::isAtThisSite)
-                        .toList();
-        boolean lasts =
-                status.nodes().stream()
-                        .filter(node -> !remaining.contains(node) && !"remote".equals(node.stage()))
-                        .allMatch(node ->
-                                Objects.requireNonNullElse(
-                                                node.heardMs(), status.local().uptimeMs())
-                                        >= LASTING_LOSS_MILLIS);
-        long voters =
-                remaining.stream()
-                        .filter(node ->
-                                !"joining".equals(node.stage()) && !"remote".equals(node.stage()))
-                        .count();
-        if (lasts
-                && voters < quorum.required()
-                && remaining.stream().allMatch(node -> node.stage() != null)) {
+    private void lostMajority() {
+        List<Node> remaining = LostMajority.survivors(status);
+        if (remaining.isEmpty()) {
+            return;
+        }
+        String command =
+                "pgwatchdog force-quorum --keep "
+                        + remaining.stream().map(Node::host).collect(Collectors.joining(","));
+        if (forceRefusal.isEmpty()) {
             more(
                     "if the other hosts cannot return, make sure that they are down, and run:",
                     Tone.DOUBTFUL);
-            more(
-                    "pgwatchdog force-quorum --keep "
-                            + remaining.stream().map(Node::host).collect(Collectors.joining(",")),
-                    Tone.PLAIN);
+            more(command, Tone.PLAIN);
+        } else {
+            more(command + " would be refused:", Tone.DOUBTFUL);
+            more(forceRefusal, Tone.DOUBTFUL);
         }
     }
 
@@ -494,6 +481,7 @@ final class StatusText {
                         ? "ready for a site switchover"
                         : "NOT ready" + after(": ", site.obstacle()),
                 site.ready() ? Tone.PLAIN : Tone.BAD);
+        Optional.ofNullable(site.warning()).ifPresent(warning -> more(warning, Tone.DOUBTFUL));
     }
 
     private void longSteps() {

@@ -23,13 +23,15 @@ final class Terminal {
 
     /// Asks a question whose default answer is no. Without a terminal there is no one to ask, and the answer is yes.
     static boolean confirms(String question) {
-        return Optional.ofNullable(System.console())
-                .filter(Console::isTerminal)
-                .map(console ->
-                        String.valueOf(console.readLine("%s [y/N] ", question))
-                                .strip()
-                                .matches("(?i)y|yes"))
-                .orElse(true);
+        try (var _ = new Interruption(Interruption.NOTHING_CHANGED)) {
+            return Optional.ofNullable(System.console())
+                    .filter(Console::isTerminal)
+                    .map(console ->
+                            String.valueOf(console.readLine("%s [y/N] ", harmless(question)))
+                                    .strip()
+                                    .matches("(?i)y|yes"))
+                    .orElse(true);
+        }
     }
 
     /// Whether to use colours. The user can switch them off with `NO_COLOR` (no-color.org).

@@ -116,7 +116,8 @@ public record Status(
             @Nullable Long lagBytes,
             @Nullable Long lagMs,
             boolean ready,
-            @Nullable String obstacle) {}
+            @Nullable String obstacle,
+            @Nullable String warning) {}
 
     public record Local(int id, String state, String role, long uptimeMs) {}
 

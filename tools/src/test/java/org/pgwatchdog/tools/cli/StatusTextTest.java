@@ -470,7 +470,7 @@ class StatusTextTest {
         Status status = Status.of(JsonParser.parseString(json));
         BackendAnswers answers = BackendAnswers.of(status.backends());
 
-        assertThat(StatusText.of(status, answers, List.of(), false, ZoneOffset.UTC))
+        assertThat(StatusText.of(status, answers, List.of(), "", false, ZoneOffset.UTC))
                 .containsPattern("\n0 .* up, but NO ANSWER +primary\n1 .* up, but NO ANSWER ")
                 .contains(
                         "backend 0:\n          the host name [no:address] could not be resolved on this host\n")
@@ -549,6 +549,7 @@ class StatusTextTest {
                 Status.of(status),
                 new BackendAnswers(Map.of(), Set.of()),
                 warnings,
+                "",
                 colours,
                 ZoneOffset.UTC);
     }

@@ -1,0 +1,44 @@
+package org.pgwatchdog.replication;
+
+import java.time.Duration;
+import java.util.List;
+import org.pgwatchdog.replication.membership.Member;
+import org.pgwatchdog.replication.membership.Members;
+import org.pgwatchdog.replication.rules.Report;
+import org.pgwatchdog.replication.step.StepFailure;
+
+/// Ends the wait of this node for the other sites at an operator's request (docs/development/adr/0016-sites.md). Blocks, with a limit.
+record SiteStart(ClusterServers databases, MemberExchange exchange) {
+    private static final Duration ANSWER = Duration.ofSeconds(2);
+
+    void run() throws StepFailure {
+        if (!check().isEmpty()) {
+            exchange.node().confirmSite();
+        }
+    }
+
+    /// Returns the consequence, or none if this node does not wait.
+    List<String> check() throws StepFailure {
+        var _ = exchange.askAll();
+        Members members = exchange.members();
+        int own = exchange.node().id();
+        if (!exchange.node().awaitsOtherSite() || !members.voters().contains(own)) {
+            return List.of();
+        }
+        for (Report server :
+                databases.lookAt(members.ids(one -> one.is(Member.Stage.REMOTE)), ANSWER)) {
+            if (server.is(Report.State.PRIMARY)) {
+                throw StepFailure.of(
+                        "backend "
+                                + server.backend()
+                                + " at site "
+                                + members.siteOf(server.backend())
+                                + " answers as a primary; start pgwatchdog on its host, or stop that server");
+            }
+        }
+        return List.of(
+                "site "
+                        + members.siteOf(own)
+                        + " starts without having reached the other site. If that site has been activated, both will accept writes, and this one lacks its commits");
+    }
+}

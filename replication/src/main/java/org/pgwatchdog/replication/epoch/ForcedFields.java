@@ -1,0 +1,65 @@
+package org.pgwatchdog.replication.epoch;
+
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalLong;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.pgwatchdog.replication.membership.Member;
+import org.pgwatchdog.replication.membership.Members;
+import org.pgwatchdog.replication.membership.MembersText;
+
+/// What the cluster record remembers of its forced changes. Release 0.3.0 preserves these fields without using them.
+///
+/// @param commonTimeline the survivor's timeline when the quorum was forced; empty if it is not known. The lost hosts may have written
+///     other WAL under any higher ID that the cluster has used since
+/// @param expelled the hosts that have ceased to be members by a forced change
+public record ForcedFields(OptionalLong commonTimeline, List<Member> expelled) {
+    private static final String COMMON_TIMELINE = "common-timeline";
+    private static final String EXPELLED = "expelled";
+
+    /// Earlier hosts are forgotten, so that the record stays small.
+    private static final int EXPELLED_MAX = 8;
+
+    public ForcedFields {
+        expelled =
+                List.copyOf(
+                        expelled.subList(
+                                Math.max(0, expelled.size() - EXPELLED_MAX), expelled.size()));
+    }
+
+    /// Damaged fields count as missing.
+    public static ForcedFields of(FullRecord record) {
+        Map<String, String> fields = record.laterFields();
+        try {
+            String timeline = fields.get(COMMON_TIMELINE);
+            return new ForcedFields(
+                    timeline == null
+                            ? OptionalLong.empty()
+                            : OptionalLong.of(Long.parseLong(timeline)),
+                    MembersText.parseList(fields.getOrDefault(EXPELLED, "")));
+        } catch (IllegalArgumentException _) {
+            return new ForcedFields(OptionalLong.empty(), List.of());
+        }
+    }
+
+    /// Returns the fields after a further forced change. A member that is still lost since an earlier one knows no later timeline.
+    public ForcedFields after(Members before, Members forced, long timeline) {
+        boolean continues = before.all().stream().anyMatch(one -> one.lostAt() > 0);
+        return new ForcedFields(
+                OptionalLong.of(
+                        continues ? Math.min(commonTimeline.orElse(0), timeline) : timeline),
+                Stream.concat(
+                                expelled.stream(),
+                                before.all().stream().filter(one -> !forced.has(one.id())))
+                        .toList());
+    }
+
+    /// Returns that version with these fields.
+    public FullRecord addTo(FullRecord record) {
+        Map<String, String> fields = new TreeMap<>(record.laterFields());
+        commonTimeline.ifPresent(timeline -> fields.put(COMMON_TIMELINE, Long.toString(timeline)));
+        fields.put(EXPELLED, MembersText.formatList(expelled));
+        return new FullRecord(record.base(), record.promotions(), record.members(), fields);
+    }
+}
