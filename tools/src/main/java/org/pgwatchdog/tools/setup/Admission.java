@@ -2,6 +2,7 @@ package org.pgwatchdog.tools.setup;
 
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.IntStream;
@@ -54,6 +55,25 @@ record Admission(Members members, Member own, Map<String, String> parameters) {
         }
         written.remove(WitnessSettings.KEY);
         return new InheritedParameters(inherited.values(), written);
+    }
+
+    /// The host of a voter other than this one.
+    String otherHost() {
+        return members.find(members.voters().getFirst()).orElseThrow().host();
+    }
+
+    /// The warning about a host at an inactive site to which no address would lead the clients.
+    Optional<String> lackOfAddress(WatchdogSettings settings) {
+        boolean lacks =
+                own.is(Member.Stage.REMOTE)
+                        && settings.vip().delegateIp().isEmpty()
+                        && settings.vip().methods().stream()
+                                .noneMatch(WatchdogSettings.VipMethod::isAws);
+        return Optional.of(
+                        "site "
+                                + own.site()
+                                + " has no virtual IP, so clients must connect to its hosts after a site switchover. To give it one, repeat this command with --vip ADDRESS")
+                .filter(_ -> lacks);
     }
 
     /// The lines for pgpool.conf in which the members can differ from those of a new cluster.

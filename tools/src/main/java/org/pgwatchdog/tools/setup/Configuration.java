@@ -122,6 +122,12 @@ record Configuration(
         return !Files.exists(ownFile) && Files.exists(beside) ? beside : ownFile;
     }
 
+    /// The same files, with these values from the cluster.
+    Configuration with(InheritedParameters values) {
+        return new Configuration(
+                poolFile, original, pool, release, converted, ownFile, own, program, values);
+    }
+
     /// Whether the other nodes are watchdogs of Pgpool-II 3.3 or 3.4.
     boolean isLegacy() {
         return release.isPresent() && converted.isEmpty();

@@ -33,8 +33,11 @@ final class OwnFile {
 
     /// Begins with the present content, if there is any.
     OwnFile(Configuration conf) throws IOException {
-        byte[] content =
-                conf.own().isPresent() ? Files.readAllBytes(conf.presentOwn()) : new byte[0];
+        this(conf, conf.own().isPresent() ? Files.readAllBytes(conf.presentOwn()) : new byte[0]);
+    }
+
+    /// Begins with a changed content, in which only other parameters differ than those that will be added.
+    OwnFile(Configuration conf, byte[] content) {
         this.conf = conf;
         this.edit = new ConfEdit(conf.ownFile(), content);
     }

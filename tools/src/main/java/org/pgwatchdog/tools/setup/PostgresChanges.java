@@ -247,11 +247,7 @@ final class PostgresChanges {
         // With the role it belongs to the cluster already, and may be its primary by now.
         boolean copied = isToBeCopied(backend) && !isStandby && !needs.hasRole();
         if (copied && !needs.isUnused()) {
-            throw new SetupRefusal(
-                    name
-                            + " contains databases or tables, so it will not be replaced by a base backup of "
-                            + request.primary().orElseThrow()
-                            + ". Name this host with --primary, or stop the server and empty its data directory");
+            throw inUse(name, request.primary().orElseThrow());
         }
         if (!copied) {
             noteKeptRole(backend, isStandby || server.data().isMarkedStandby());
@@ -330,6 +326,38 @@ final class PostgresChanges {
         if (copied || has(lacks, Prerequisites.Place.SETTING_AT_START)) {
             planRestart(server, isPrimary);
         }
+    }
+
+    private static SetupRefusal inUse(String name, String primary) {
+        return new SetupRefusal(
+                name
+                        + " contains databases or tables, so it will not be replaced by a base backup of "
+                        + primary
+                        + ". Name this host with --primary, or stop the server and empty its data directory");
+    }
+
+    /// Refuses a joining host whose server has data. Does not contact the cluster.
+    static void requireReplaceable(WatchdogSettings settings, String primary)
+            throws SetupRefusal, IOException {
+        ReplicationPlan plan = ReplicationWiring.planOf(settings, UserFiles.keyFile());
+        for (Map.Entry<Integer, LocalServer> one :
+                ReplicationWiring.serversOf(settings).entrySet()) {
+            LocalServer server = one.getValue();
+            boolean isInUse =
+                    Delegates.as(
+                            Delegates.ofThisHost().forServer(server.data().path()),
+                            () ->
+                                    !server.data().isEmpty()
+                                            && hasOwnData(
+                                                    new Prerequisites(plan, one.getKey(), server)));
+            if (isInUse) {
+                throw inUse("PostgreSQL in " + server.data().path(), primary);
+            }
+        }
+    }
+
+    private static boolean hasOwnData(Prerequisites needs) throws IOException {
+        return !needs.isStandby() && !needs.hasRole() && !needs.isUnused();
     }
 
     private void noteKeptRole(int backend, boolean isStandby) throws SetupRefusal {

@@ -1,24 +1,30 @@
 package org.pgwatchdog.tools.setup;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.stream.Stream;
 import org.pgwatchdog.bridge.conf.SettingsResult;
 import org.pgwatchdog.bridge.conf.StandardFiles;
 import org.pgwatchdog.bridge.conf.WatchdogSettings;
-import org.pgwatchdog.command.files.DurableFiles;
 import org.pgwatchdog.daemon.members.LocalMember;
 import org.pgwatchdog.daemon.members.MemberLines;
+import org.pgwatchdog.daemon.members.MembersFile;
 import org.pgwatchdog.daemon.placement.LocalServers;
 import org.pgwatchdog.database.LocalServer;
-import org.pgwatchdog.database.MaintenanceMarker;
 import org.pgwatchdog.database.PrimaryFence;
+import org.pgwatchdog.replication.membership.Member;
+import org.pgwatchdog.replication.membership.Members;
 import org.pgwatchdog.tools.client.LocalDaemon;
 
-/// Makes a former member a new one. It keeps its configuration, but gets a new number and a base backup.
+/// Makes a former member a new one. It keeps its own configuration, but gets a new number, the cluster's parameters and a base backup.
 ///
 /// @param settings those of the former member
 record Rejoin(Configuration conf, WatchdogSettings settings) {
@@ -39,6 +45,35 @@ record Rejoin(Configuration conf, WatchdogSettings settings) {
         return settings.cluster().localAddress().host();
     }
 
+    /// Empty unless this host is one of these members. It is none if it has left their history, as by a forced change of its own.
+    Optional<Member> placeAmong(Members members) {
+        Members own = MembersFile.of(settings).read();
+        boolean hasLeft =
+                own.conflictsWith(members) || MembersFile.removal(own, settings).isPresent();
+        return members.find(settings.cluster().localId().value())
+                .filter(_ -> !hasLeft && MembersFile.includes(members, settings));
+    }
+
+    /// Refuses a host for an inactive site that still has an address of the active one, unless an option gives an address.
+    void requireOwnAddresses(SetupRequest request, Map<String, String> ofActiveSite)
+            throws SetupRefusal {
+        requireOwn("delegate_ip", "--vip", request.vip(), ofActiveSite);
+        requireOwn("primary_ip", "--primary-ip", request.primaryIp(), ofActiveSite);
+    }
+
+    private void requireOwn(
+            String key, String option, Optional<String> given, Map<String, String> ofActiveSite)
+            throws SetupRefusal {
+        if (given.isEmpty()
+                && conf.text(key)
+                        .filter(value -> value.equalsIgnoreCase(ofActiveSite.get(key)))
+                        .isPresent()) {
+            throw new SetupRefusal(
+                    "this host still has the %s of the active site. Give the address of its new site with %s"
+                            .formatted(key, option));
+        }
+    }
+
     /// Refuses a host that cannot join again as it is.
     void require(SetupKey key) throws SetupRefusal {
         if (key.isReplaced()) {
@@ -53,38 +88,57 @@ record Rejoin(Configuration conf, WatchdogSettings settings) {
 
     /// @param access who may read the file of the members
     /// @param poolUnit the unit of Pgpool-II
-    SetupPlan plan(Admission admission, FileChange.Access access, String poolUnit)
-            throws IOException {
+    SetupPlan plan(
+            Admission admission,
+            SetupRequest request,
+            Host host,
+            FileChange.Access access,
+            String poolUnit)
+            throws SetupRefusal, IOException {
         int former = settings.cluster().localId().value();
         Path data = LocalServers.of(settings).getFirst().dataDirectory();
+        Map<Path, byte[]> contents = new LinkedHashMap<>();
+        contents.put(conf.presentOwn(), Files.readAllBytes(conf.presentOwn()));
+        new MemberLines(admission.members(), former)
+                .edits(List.of(conf.readFile(), conf.presentOwn()))
+                .forEach(edit -> contents.put(edit.file(), edit.text().content()));
+        var own = new OwnFile(conf, Objects.requireNonNull(contents.get(conf.presentOwn())));
+        List<String> notes = new ArrayList<>();
+        conf.inherited().addTo(own, conf);
+        new VipLines(conf, host, notes).addTo(own, request, name());
+        contents.put(conf.presentOwn(), own.content());
         List<FileChange> files = new ArrayList<>(List.of(admission.file(settings, access)));
-        for (MemberLines.Edit edit :
-                new MemberLines(admission.members(), former)
-                        .edits(List.of(conf.readFile(), conf.presentOwn()))) {
-            files.add(
-                    new FileChange(
-                            edit.file(),
-                            edit.text().content(),
-                            new FileChange.Access.Open(),
-                            true));
-        }
+        contents.forEach((file, content) ->
+                files.add(new FileChange(file, content, new FileChange.Access.Open(), true)));
+        WatchdogSettings next =
+                new ConfigValidation(conf, files, request)
+                        .check(admission.own().id(), Map.of())
+                        .settings();
+        var report = new SetupReport();
+        own.told().forEach(report::add);
+        own.added().lines().forEach(report::add);
+        notes.forEach(report::note);
+        admission.lackOfAddress(next).ifPresent(report::warn);
         files.add(
                 FileChange.open(
                         conf.readFile().resolveSibling(StandardFiles.NODE_ID_FILE),
                         admission.own().id() + "\n"));
         SetupPlan.Action reset =
                 () ->
-                        forgetFormerCluster(
+                        orderCopy(
                                 new LocalServer(
                                         admission.own().id(),
                                         data,
                                         settings.control().stateDirectory()));
         return new SetupPlan(
-                new SetupReport(),
+                report,
                 files,
                 List.of(),
                 "systemctl enable pgwatchdog && systemctl restart " + poolUnit + " pgwatchdog",
-                List.of(reset.by(Delegates.ofThisHost().forServer(data))),
+                Stream.concat(
+                                Stream.of(reset.by(Delegates.ofThisHost().forServer(data))),
+                                new FormerState(settings).removal().stream())
+                        .toList(),
                 Optional.empty(),
                 new SetupSummary(
                         List.of("members: " + LocalMember.describe(admission.members())),
@@ -94,20 +148,12 @@ record Rejoin(Configuration conf, WatchdogSettings settings) {
                         ""));
     }
 
-    /// The votes remain, because a term may never go back.
-    private String forgetFormerCluster(LocalServer server) throws IOException {
-        Path state = settings.control().stateDirectory();
-        String prefix = "pgwatchdog-" + settings.cluster().localAddress().wdPort();
+    private String orderCopy(LocalServer server) throws IOException {
         if (server.runs() && !server.data().isMarkedStandby()) {
             server.terminate();
         }
         server.orderCopy();
-        PrimaryFence.forget(state);
-        new MaintenanceMarker(state).set(false);
-        for (String name :
-                List.of(prefix + ".record", prefix + ".configuration", "backend_status")) {
-            DurableFiles.delete(state.resolve(name));
-        }
+        PrimaryFence.forget(settings.control().stateDirectory());
         return "scheduled: a base backup of the primary into " + server.data().path();
     }
 }

@@ -20,7 +20,6 @@ import org.pgwatchdog.bridge.conf.WatchdogSettings;
 import org.pgwatchdog.command.Account;
 import org.pgwatchdog.command.files.DurableFiles;
 import org.pgwatchdog.daemon.failover.DerivedLogins;
-import org.pgwatchdog.daemon.members.MembersFile;
 import org.pgwatchdog.daemon.service.BootUnits;
 import org.pgwatchdog.daemon.service.ServiceUser;
 import org.pgwatchdog.daemon.wiring.OwnAddress;
@@ -64,6 +63,10 @@ public final class Setup {
             return check.isPresent() ? check.get().applyTo(plan) : plan;
         }
     }
+
+    /// @param result the configuration that the planned files have
+    /// @param verdict the last line of the report
+    private record PlannedFiles(SettingsResult.Loaded result, PoolAccess rules, String verdict) {}
 
     /// @param reader the user as whom the plan is made; empty if the process has not switched
     private Setup(
@@ -110,9 +113,7 @@ public final class Setup {
             throws SetupRefusal, IOException {
         if (!host.startsServices()) {
             // In a container the daemon runs as this command does.
-            return new Setup(request, host, poolFile, Optional.empty(), InheritedParameters.NONE)
-                    .draft(isDryRun)
-                    .checked();
+            return planAs(Optional.empty(), request, host, poolFile, isDryRun);
         }
         ServiceUser service = serviceUser(PoolFile.runningWith(poolFile, request, host));
         Delegates delegates = Delegates.of(service);
@@ -122,13 +123,39 @@ public final class Setup {
                                 List.of(poolFile, Configuration.presentOwn(poolFile, ownFile)))
                         ? service.account().filter(account -> !account.isRoot())
                         : Optional.empty();
+        return planAs(reader, request, host, poolFile, isDryRun).delegatedTo(delegates);
+    }
+
+    /// Planning a join makes this host a member, so a dry run comes first.
+    private static SetupPlan planAs(
+            Optional<Account> reader,
+            SetupRequest request,
+            Host host,
+            Path poolFile,
+            boolean isDryRun)
+            throws SetupRefusal, IOException {
+        if (request.joins() && !isDryRun) {
+            Optional<Draft> rehearsal =
+                    Delegates.as(
+                            reader,
+                            () ->
+                                    new Setup(
+                                                    request,
+                                                    host,
+                                                    poolFile,
+                                                    reader,
+                                                    InheritedParameters.NONE)
+                                            .rehearseAdmission());
+            if (rehearsal.isPresent()) {
+                SetupPlan _ = rehearsal.get().checked();
+            }
+        }
         return Delegates.as(
                         reader,
                         () ->
                                 new Setup(request, host, poolFile, reader, InheritedParameters.NONE)
                                         .draft(isDryRun))
-                .checked()
-                .delegatedTo(delegates);
+                .checked();
     }
 
     private static ServiceUser serviceUser(Optional<Pool> pool) {
@@ -142,6 +169,13 @@ public final class Setup {
     }
 
     private Draft plan() throws SetupRefusal, IOException {
+        return finish(planFiles(true));
+    }
+
+    /// Plans all that does not depend on the local PostgreSQL.
+    ///
+    /// @param mayLogIn false if the primary does not admit this host yet. The access rules are then left out
+    private PlannedFiles planFiles(boolean mayLogIn) throws SetupRefusal, IOException {
         new ServerControl(request, host, conf).check().forEach(report::warn);
         OwnFile own = new OwnFile(conf);
         OwnLines lines = new OwnLines(conf, own);
@@ -169,7 +203,9 @@ public final class Setup {
         }
         PoolAccess rules =
                 new PoolAccess(conf, request, roles, forPool, Configuration.withoutGaps(nodes));
-        rules.choose(replication.isNew(), isPrimary(nodes.get(node.id())));
+        if (mayLogIn) {
+            rules.choose(replication.isNew(), isPrimary(nodes.get(node.id())));
+        }
         roles.passwordFile(secret()).ifPresent(files::add);
         PrimaryFencing fencing = new PrimaryFencing(conf, host, request, notes);
         fencing.addTo(own, nodes.size());
@@ -198,7 +234,7 @@ public final class Setup {
             shutdownUnit = ShutdownUnit.ifDisabled(request);
             restartPoolOnFailure();
         }
-        return finish(
+        return new PlannedFiles(
                 result,
                 rules,
                 "the configuration of node %d of %d is usable [node %1$d = %s]"
@@ -242,47 +278,87 @@ public final class Setup {
                 : OwnNode.find(request.nodeId(), conf, nodes, host);
     }
 
-    private Draft join(boolean isDryRun) throws SetupRefusal, IOException {
+    private Optional<Join> findJoin() throws SetupRefusal, IOException {
         var _ = new ServerControl(request, host, conf).check();
         if (request.generatesKey() || roles.logins().isEmpty() || !request.isForThisHost()) {
             throw new SetupRefusal(
                     "--join logs in to the running cluster, so it needs the cluster's key (--authkey) and cannot be used with --root");
         }
-        Optional<Sponsor> sponsor = Sponsor.find(request, conf, roles.authentication());
-        return sponsor.isPresent() ? joinThrough(sponsor.get(), isDryRun) : asStandby();
+        return Sponsor.find(request, conf, roles.authentication())
+                .map(sponsor -> new Join(request, host, conf, sponsor, Rejoin.of(conf)));
     }
 
-    private Draft joinThrough(Sponsor sponsor, boolean isDryRun) throws SetupRefusal, IOException {
-        Optional<Rejoin> configured = Rejoin.of(conf);
-        String name =
-                configured.isPresent() ? configured.get().name() : sponsor.nameOf(host, request);
-        if (configured.isEmpty()) {
-            sponsor.requirePorts(
-                    conf.text("port").orElse("9999"),
-                    PostgresScan.onlyRunning(request.root()).port());
-        } else if (MembersFile.includes(sponsor.cluster().members(), configured.get().settings())) {
-            return sponsor.memberNamed(name).orElseThrow().is(Member.Stage.JOINING)
-                    ? asStandby()
-                    : plan();
-        } else {
-            configured.get().require(key);
+    private Draft join(boolean isDryRun) throws SetupRefusal, IOException {
+        Join join = findJoin().orElse(null);
+        if (join == null) {
+            return asStandby();
+        }
+        Optional<Member> present = join.presentMember();
+        if (present.isPresent()) {
+            return present.get().is(Member.Stage.JOINING) ? asStandby() : plan();
         }
         if (isDryRun) {
-            return new Draft(sponsor.preview(name), Optional.empty());
+            return rehearse(join);
         }
-        admission = Optional.of(sponsor.admit(name, request.site()));
+        Admission given = join.sponsor().admit(join.name(), request.site());
+        admission = Optional.of(given);
         try {
-            return configured.isPresent()
-                    ? new Draft(
-                            configured.get().plan(admission.get(), secret(), poolUnit()),
-                            Optional.empty())
+            return join.former().isPresent()
+                    ? new Draft(join.planRejoin(given, secret(), poolUnit()), Optional.empty())
                     : asStandby();
         } catch (SetupRefusal e) {
             throw new SetupRefusal(
                     e.lines(),
                     "the cluster lists this host as joining. Repeat this command, or run on a member: pgwatchdog node remove "
-                            + name);
+                            + join.name());
         }
+    }
+
+    /// Empty if this run would not add a member.
+    private Optional<Draft> rehearseAdmission() throws SetupRefusal, IOException {
+        Optional<Join> join = findJoin();
+        return join.isPresent() && join.get().presentMember().isEmpty()
+                ? Optional.of(rehearse(join.get()))
+                : Optional.empty();
+    }
+
+    /// Makes every check that needs no login to the cluster's PostgreSQL, for the place that this host would get.
+    private Draft rehearse(Join join) throws SetupRefusal, IOException {
+        Admission expected = join.expect(key);
+        var preview = new Draft(join.sponsor().preview(join.name()), Optional.empty());
+        if (join.former().isPresent()) {
+            SetupPlan _ = join.planRejoin(expected, secret(), poolUnit());
+            return preview;
+        }
+        InheritedParameters inherited = join.sponsor().parametersFor(expected, request);
+        if (inherited.values().isEmpty()) {
+            return preview;
+        }
+        Setup standby =
+                new Setup(
+                        request.withPrimary(expected.otherHost(), primaryAddress(inherited)),
+                        host,
+                        conf.poolFile(),
+                        reader,
+                        inherited);
+        standby.admission = Optional.of(expected);
+        WatchdogSettings settings = standby.planFiles(false).result().settings();
+        PostgresChanges.requireReplaceable(settings, expected.otherHost());
+        return new Draft(
+                preview.plan(),
+                Optional.of(
+                        new ConflictCheck(
+                                standby.request,
+                                host,
+                                standby.conf,
+                                settings,
+                                standby.poolListensEverywhere)));
+    }
+
+    private Optional<String> primaryAddress(InheritedParameters inherited) {
+        return request.primaryIp()
+                .or(() -> Optional.ofNullable(inherited.values().get("primary_ip")))
+                .filter(text -> !text.isEmpty());
     }
 
     /// Finds the primary, and then plans as if `--primary` had named its host.
@@ -322,10 +398,7 @@ public final class Setup {
                                             .filter(given -> given.own().is(Member.Stage.REMOTE))
                                             .isPresent())
                             : InheritedParameters.NONE;
-            Optional<String> address =
-                    request.primaryIp()
-                            .or(() -> Optional.ofNullable(inherited.values().get("primary_ip")))
-                            .filter(text -> !text.isEmpty());
+            Optional<String> address = primaryAddress(inherited);
             if (address.isEmpty() && stored.isEmpty()) {
                 address = SharedFiles.readPrimaryIp(primary, port, logins);
             }
@@ -401,10 +474,10 @@ public final class Setup {
         return login;
     }
 
-    private Draft finish(SettingsResult.Loaded result, PoolAccess rules, String verdict)
-            throws SetupRefusal, IOException {
+    private Draft finish(PlannedFiles planned) throws SetupRefusal, IOException {
+        SettingsResult.Loaded result = planned.result();
         PostgresChanges postgres =
-                new PostgresChanges(result.settings(), request, conf, roles, rules);
+                new PostgresChanges(result.settings(), request, conf, roles, planned.rules());
         shutdownUnit.ifPresent(unit -> report.add(unit.report()));
         report.addAll(postgres.report());
         aws.plan(result.settings());
@@ -425,7 +498,8 @@ public final class Setup {
         notes.forEach(report::note);
         result.warnings().forEach(warning -> report.warn(warning.toString()));
         key.warning().ifPresent(report::warn);
-        report.add(verdict);
+        admission.flatMap(given -> given.lackOfAddress(result.settings())).ifPresent(report::warn);
+        report.add(planned.verdict());
         List<FileChange> due = new ArrayList<>();
         for (FileChange change : files) {
             if (!change.isDone()) {
@@ -443,7 +517,7 @@ public final class Setup {
                         due,
                         actions,
                         next(postgres, result.settings(), due),
-                        aws.actions().stream().map(action -> action.by(reader)).toList(),
+                        preparations(result.settings()),
                         aws.lastWarning(),
                         summary(result.settings(), postgres));
         return new Draft(
@@ -454,6 +528,15 @@ public final class Setup {
                 Optional.of(
                         new ConflictCheck(
                                 request, host, conf, result.settings(), poolListensEverywhere)));
+    }
+
+    private List<SetupPlan.Action> preparations(WatchdogSettings settings) throws IOException {
+        List<SetupPlan.Action> all =
+                new ArrayList<>(aws.actions().stream().map(action -> action.by(reader)).toList());
+        if (admission.isPresent()) {
+            all.addAll(new FormerState(settings).removal());
+        }
+        return all;
     }
 
     private SetupSummary summary(WatchdogSettings settings, PostgresChanges postgres) {

@@ -7,6 +7,7 @@ import java.net.UnknownHostException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.regex.Matcher;
@@ -19,7 +20,10 @@ import org.pgwatchdog.daemon.hosts.HostList;
 import org.pgwatchdog.daemon.members.LocalMember;
 import org.pgwatchdog.daemon.members.MemberReply;
 import org.pgwatchdog.daemon.members.MemberRequest;
+import org.pgwatchdog.daemon.parameters.NodeParameters;
 import org.pgwatchdog.replication.membership.Member;
+import org.pgwatchdog.replication.membership.Members;
+import org.pgwatchdog.replication.membership.MembersText;
 import org.pgwatchdog.session.ServerAddresses;
 import org.pgwatchdog.wire.auth.PeerAuthentication;
 
@@ -140,17 +144,68 @@ record Sponsor(Endpoint address, PeerAuthentication key, MemberReply cluster, In
         }
     }
 
+    /// The place that the cluster would give this host. Changes nothing.
+    ///
+    /// @param site empty for the active site
+    Admission expect(String name, String site) throws SetupRefusal {
+        Members members = cluster.members();
+        if (site.isEmpty() && members.sites().size() > 1) {
+            throw new SetupRefusal(
+                    "the cluster has the sites "
+                            + String.join(", ", members.sites())
+                            + ". Join with --via, and give the site of this host with --site");
+        }
+        if (!site.isEmpty() && !MembersText.isValidSite(site)) {
+            throw new SetupRefusal(
+                    "the name of a site has up to 32 lower-case letters, digits, hyphens and underscores");
+        }
+        if (!MembersText.isValidName(name)) {
+            throw new SetupRefusal(
+                    "a member cannot have the name of this host; give another one with --node-id");
+        }
+        Optional<Member> _ = replacedBy(name);
+        Members others =
+                memberNamed(name).map(former -> members.dropping(former.id())).orElse(members);
+        Members next =
+                others.adding(
+                        name,
+                        members.all().getLast().port(),
+                        "backend" + members.nextId(),
+                        site.isEmpty() ? members.activeSite() : site);
+        return new Admission(next, next.all().getLast(), cluster.parameters());
+    }
+
+    private boolean isAtActiveSite() {
+        return !cluster.members().is(cluster.connected().getFirst(), Member.Stage.REMOTE);
+    }
+
+    /// The parameters that this host takes from the cluster; none if the sponsor runs release 0.3.0.
+    ///
+    /// @throws SetupRefusal if an option contradicts them
+    InheritedParameters parametersFor(Admission given, SetupRequest request)
+            throws SetupRefusal, IOException {
+        String text = cluster.parameters().getOrDefault(MemberReply.CLUSTER_WIDE, "");
+        return text.isEmpty()
+                ? InheritedParameters.NONE
+                : given.correct(
+                        InheritedParameters.parse(
+                                text,
+                                request,
+                                given.own().is(Member.Stage.REMOTE) || !isAtActiveSite()));
+    }
+
+    /// The values of the active site; none if the sponsor does not tell them.
+    Map<String, String> parametersOfActiveSite() throws IOException {
+        String text = cluster.parameters().getOrDefault(MemberReply.CLUSTER_WIDE, "");
+        return text.isEmpty() || !isAtActiveSite()
+                ? Map.of()
+                : NodeParameters.CODEC.parser().parse(text).values();
+    }
+
     /// Has the cluster add this host. A failed member of the same name is removed first, so that it is refused if it returns.
     ///
     /// @param site empty for the active site
     Admission admit(String name, String site) throws SetupRefusal {
-        List<String> sites = cluster.members().sites();
-        if (site.isEmpty() && sites.size() > 1) {
-            throw new SetupRefusal(
-                    "the cluster has the sites "
-                            + String.join(", ", sites)
-                            + ". Join with --via, and give the site of this host with --site");
-        }
         Optional<Member> former = replacedBy(name);
         try {
             if (former.isPresent()) {
