@@ -27,11 +27,19 @@ class MembersIT {
                 hosts.install(3, 3);
                 hosts.type(3, ChangingCluster.INSTALL);
                 String session = openSession(hosts, 0);
+                assertThat(
+                                cluster.refusal(
+                                        3,
+                                        "pgwatchdog setup --join --via pg1 --node-id pg4 --vip 198.51.100.10 --authkey"))
+                        .contains("--vip contradicts the cluster");
+                assertThat(hosts.statusOn(0).orElseThrow().nodes()).hasSize(3);
                 cluster.add(3);
                 assertThat(cluster.awaitSound()).isZero();
                 assertThat(hosts.sql(0, SESSION)).isEqualTo(session);
                 assertThat(cluster.client.takeErrors()).isEmpty();
 
+                assertThat(hosts.sh(0, "echo n | script -qc 'pgwatchdog node remove 1' /dev/null"))
+                        .contains("Remove node 1 (pg2)", "canceled");
                 cluster.remove(0, 0);
                 cluster.awaitShutOut(0);
                 int primary = cluster.awaitSound();
@@ -54,6 +62,13 @@ class MembersIT {
                 List<Integer> lost = others(cluster, primary);
                 String timeline = timeline(hosts, primary);
                 lost.forEach(hosts.network()::pullCable);
+                assertThat(
+                                hosts.sh(
+                                        primary,
+                                        "pgwatchdog node remove "
+                                                + ChangingCluster.name(primary)
+                                                + " --dry-run 2>&1"))
+                        .contains("would be refused");
                 assertThat(cluster.refusal(primary, ChangingCluster.forceCommand(primary)))
                         .contains("nothing was changed");
                 assertThat(cluster.force(primary)).contains("keeps all its commits");
@@ -176,6 +191,31 @@ class MembersIT {
                 assertThat(hosts.sql(0, "SELECT n, pg_is_in_recovery() FROM written WHERE n = -1"))
                         .as(Safety.ROWS)
                         .isEqualTo("-1|t");
+            }
+        }
+    }
+
+    @Test
+    @Tag("night")
+    void aQuorumIsNotForcedBesideAPrimaryAndARemovedHostYields() throws IOException {
+        try (var hosts = new InstalledCluster(3)) {
+            hosts.restoreAsInTheReadme();
+            try (var cluster = new ChangingCluster(hosts)) {
+                List.of(1, 0).forEach(host -> hosts.sh(host, "systemctl stop pgwatchdog"));
+                hosts.expect(List.of(), 2);
+                hosts.awaitStatus(status ->
+                        status.contains("would be refused") && status.contains("running-primary"));
+                assertThat(cluster.refusal(2, ChangingCluster.forceCommand(2) + " --yes"))
+                        .contains("still answers as a primary");
+                List.of(0, 1).forEach(host -> hosts.sh(host, "systemctl start pgwatchdog"));
+                assertThat(cluster.awaitSound()).isZero();
+
+                hosts.network().pullCable(2);
+                cluster.remove(2, 0);
+                hosts.type(2, ChangingCluster.forceCommand(2) + " --yes");
+                hosts.network().plugCable(2);
+                cluster.awaitShutOut(2);
+                assertThat(cluster.awaitSound()).isZero();
             }
         }
     }

@@ -6,11 +6,14 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.pgwatchdog.core.event.Event;
 import org.pgwatchdog.itest.net.Await;
 import org.pgwatchdog.itest.net.Safety;
+import org.pgwatchdog.tools.client.Status;
 
 /// The commands of docs/failover/sites.md.
 @RequiresSystemd
@@ -44,6 +47,14 @@ class SitesIT {
                     sites.await("the return of a host", host, status -> status.leaderId() == 3);
                 }
                 sites.awaitActive(sites.west);
+                sites.await(
+                        "the report of the discarded commits",
+                        3,
+                        status ->
+                                status.additionalWarnings().stream()
+                                        .anyMatch(one -> one.code().equals("commits-discarded")));
+                assertThat(hosts.sh(3, "pgwatchdog explain --primary"))
+                        .contains("of WAL with commits", ".diverged-");
             }
         }
     }
@@ -64,7 +75,9 @@ class SitesIT {
                 hosts.powerOn(primary);
                 MAIN.forEach(hosts::lose);
                 bootWithoutLink(sites);
-                hosts.type(0, TwoSites.PAGE.blockAfter("the name of its own site:"));
+                hosts.type(
+                        0,
+                        TwoSites.PAGE.blockAfter("the name of its own site:").strip() + " --yes");
                 sites.awaitRows(MAIN);
                 sites.link.repair();
                 sites.awaitActive(MAIN);
@@ -178,6 +191,54 @@ class SitesIT {
         }
     }
 
+    @Test
+    @Tag("night")
+    void aRehearsalLeavesTheFirstSiteAloneAndTheSecondOneIsAddedAndRemovedAgain(
+            @TempDir Path directory) throws IOException {
+        try (var hosts = new InstalledCluster(3, 1)) {
+            hosts.restoreAsInTheReadme();
+            hosts.install(3, 3);
+            try (var sites = new TwoSites(hosts, directory)) {
+                sites.awaitActive(MAIN);
+                breakLink(sites);
+                hosts.type(0, TwoSites.PAGE.blockAfter("when the link returns."));
+                sites.force();
+                hosts.machine(3).expectDaemonExit();
+                sites.link.repair();
+                hosts.await(
+                        "the end of the rehearsal",
+                        () ->
+                                Optional.of(hosts.sh(3, "pgwatchdog status 2>&1 || :"))
+                                        .filter(text ->
+                                                !text.startsWith(
+                                                        "this host is no longer a member")));
+                sites.awaitRows(MAIN);
+
+                // Release 0.3.0 has left the votes of the rehearsal on a host that joined again.
+                hosts.sh(3, "cp -a /var/lib/pgwatchdog/*.votes-as-member /root/");
+                sites.join(3);
+                assertThat(hosts.sh(3, "cat /var/lib/pgwatchdog/*.votes-as-member 2>&1 || :"))
+                        .isNotEqualTo(hosts.sh(3, "cat /root/*.votes-as-member"));
+                hosts.sh(
+                        3,
+                        "systemctl stop pgwatchdog && cp -a /root/*.votes-as-member /var/lib/pgwatchdog/ && systemctl start pgwatchdog");
+                sites.await(
+                        "a term above those of the rehearsal",
+                        0,
+                        status ->
+                                status.leader() instanceof Status.Leader leader
+                                        && leader.term() > 1000 * Event.MembersChanged.TERMS);
+                hosts.sh(hosts.statusOn(0).orElseThrow().leaderId(), "pgwatchdog switchover");
+                sites.awaitActive(MAIN);
+
+                hosts.machine(3).expectDaemonExit();
+                hosts.type(0, TwoSites.PAGE.blockAfter("whether it is running or not:"));
+                sites.await("a single site", 0, status -> status.sites().isEmpty());
+                sites.awaitRows(MAIN);
+            }
+        }
+    }
+
     private static void warnOfUnloggedData(InstalledCluster hosts) {
         hosts.sql(0, "CREATE UNLOGGED TABLE drafts AS SELECT 1");
         for (String command : List.of("site switchover west", "node remove 0")) {
@@ -234,7 +295,7 @@ class SitesIT {
                 sites.client.acknowledged().stream()
                         .filter(row -> !received.contains(row))
                         .toList());
-        assertThat(sites.force()).contains("are lost");
+        assertThat(sites.force()).contains("are lost", "the last commit that is kept is from");
         sites.awaitRows(sites.west);
     }
 
@@ -249,7 +310,7 @@ class SitesIT {
                                     && status.sites().stream()
                                             .anyMatch(one ->
                                                     String.valueOf(one.obstacle())
-                                                            .contains("site switchover main")));
+                                                            .contains("site start main")));
         }
         assertThat(MAIN).as("SAFETY: the site waits").noneMatch(sites::isPrimary);
         assertThat(sites.hosts.network().holders()).isEmpty();

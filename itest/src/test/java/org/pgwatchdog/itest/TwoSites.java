@@ -43,13 +43,15 @@ final class TwoSites implements AutoCloseable {
         hosts.awaitStatus(status -> status.contains("no acknowledged commit would be lost"));
         for (int host : west) {
             hosts.type(host, ChangingCluster.INSTALL);
-            hosts.type(
-                    host,
-                    adapted("host of the new site, run:")
-                            .replace(
-                                    "--site",
-                                    "--node-id " + ChangingCluster.name(host) + " --site"));
+            join(host);
         }
+    }
+
+    void join(int host) {
+        hosts.type(
+                host,
+                adapted("host of the new site, run:")
+                        .replace("--site", "--node-id " + ChangingCluster.name(host) + " --site"));
     }
 
     private String adapted(String words) {
