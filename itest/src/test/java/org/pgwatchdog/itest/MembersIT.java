@@ -3,6 +3,7 @@ package org.pgwatchdog.itest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Tag;
@@ -215,6 +216,13 @@ class MembersIT {
                 hosts.type(2, ChangingCluster.forceCommand(2) + " --yes");
                 hosts.network().plugCable(2);
                 cluster.awaitShutOut(2);
+                // Until it has yielded, the client can reach either cluster. The removed host must
+                // keep what it has acknowledged.
+                hosts.sh(2, "systemctl restart postgresql@15-main");
+                List<String> elsewhere =
+                        new ArrayList<>(hosts.sql(2, "SELECT n FROM written").lines().toList());
+                elsewhere.removeAll(hosts.sql(0, "SELECT n FROM written").lines().toList());
+                cluster.client.forget(elsewhere);
                 assertThat(cluster.awaitSound()).isZero();
             }
         }

@@ -42,8 +42,8 @@ final class MemberKeeper implements MemberChanges {
     /// The pause after a switchover that has not moved the primary, because each attempt can end sessions.
     private static final Duration SWITCHOVER_AGAIN = Duration.ofSeconds(20);
 
-    /// The pause between two questions to the hosts that a forced change has expelled.
-    private static final Duration ASK_EXPELLED_AGAIN = Duration.ofSeconds(5);
+    /// The least pause between two questions to the hosts that a forced change has expelled. Two clusters can accept writes until one is answered.
+    private static final Duration ASK_EXPELLED_AGAIN = Duration.ofSeconds(1);
 
     private final ClusterServers databases;
     private final Cluster cluster;
