@@ -901,7 +901,11 @@ public final class Succession {
             return waitFor(cannotBePromoted(successor, objection.get()));
         }
         // The cluster's own failover is about to detach the primary that it marks as down.
-        boolean givenUp = candidate.isEmpty() && id == view.primary() && id != wish.preferred();
+        boolean givenUp =
+                candidate.isEmpty()
+                        && id == view.primary()
+                        && id != wish.preferred()
+                        && (successor.is(State.STANDBY) || id == wish.lost());
         // A server that accepts no connections can be attached only after its promotion.
         if (givenUp || (!view.isAttached(id) && successor.is(State.STANDBY))) {
             return new Step.Attach(id);

@@ -125,6 +125,19 @@ final class RequiredWalRulesTest {
     }
 
     @Test
+    void aStartingServerThatTheStatusStillNamesAsThePrimaryIsPromoted() {
+        succession =
+                new Succession(
+                        NAMES, new Succession.Wish(-1, -1, false, NO_REPORT), FailoverLimits.NONE);
+        succession.recordIs(new ClusterRecord(5, 1, 1, Set.of(0, 2), Set.of()));
+        elapsed = Succession.PATIENCE;
+        List<Report> reports =
+                List.of(flagged(Flag.DISCONNECTED, starting(0, 200)), silent(1), cutOff(2, 1, 100));
+
+        assertThat(succession.next(elapsed, view(0, 0, 2), reports)).isEqualTo(new Step.Promote(0));
+    }
+
+    @Test
     void aStandbyThatIsAheadOfTheRecordedPrimaryIsNotLeftBehind() {
         assertThat(afterFailedCatchUp(cutOff(0, 1, 100), cutOff(1, 1, 100), REPORTING))
                 .as("SAFETY")
