@@ -2,6 +2,8 @@ package org.pgwatchdog.replication;
 
 import java.time.Duration;
 import java.time.Instant;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -34,6 +36,9 @@ record ForcedQuorum(
         Function<Order, Reply> orders) {
     private static final Duration ELECTION = Duration.ofSeconds(30);
     private static final Duration PAUSE = Duration.ofMillis(200);
+
+    private static final DateTimeFormatter TIME =
+            DateTimeFormatter.ofPattern("yyyy-MM-dd HH:mm:ss 'UTC'").withZone(ZoneOffset.UTC);
 
     /// How long the servers of the other hosts are given to answer. This time passes while the leases expire.
     private static final Duration SURVEY = Duration.ofSeconds(3);
@@ -79,7 +84,9 @@ record ForcedQuorum(
                                         plan.keepsPrimary(),
                                         survivors,
                                         databases.lastPrimary())
-                                .describe(databases.limits().synchronous(), lastCommit),
+                                .describe(
+                                        databases.limits().synchronous(),
+                                        lastCommit.map(TIME::format)),
                 plan.refusal(overridden).orElse(""));
     }
 

@@ -1,8 +1,5 @@
 package org.pgwatchdog.replication.membership;
 
-import java.time.Instant;
-import java.time.ZoneOffset;
-import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -22,13 +19,10 @@ public record ForcedLoss(
         boolean keepsPrimary,
         List<Report> survivors,
         Report lastPrimary) {
-    private static final DateTimeFormatter TIME =
-            DateTimeFormatter.ofPattern("yyyy-MM-dd HH:mm:ss 'UTC'").withZone(ZoneOffset.UTC);
-
     /// Returns sentences for the operator.
     ///
     /// @param lastCommit the time of the last commit in the survivor's WAL; empty if none was found
-    public List<String> describe(SynchronousMode mode, Optional<Instant> lastCommit) {
+    public List<String> describe(SynchronousMode mode, Optional<String> lastCommit) {
         List<String> lines =
                 new ArrayList<>(
                         List.of(
@@ -38,7 +32,7 @@ public record ForcedLoss(
                 lines.add(
                         1,
                         "the last commit that is kept is from "
-                                + TIME.format(time)
+                                + time
                                 + ", by the clock of the primary that wrote it"));
         if (kept.size() == 1) {
             lines.add(
