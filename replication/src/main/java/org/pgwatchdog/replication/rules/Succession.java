@@ -491,6 +491,7 @@ public final class Succession {
         List<Report> settled =
                 standbys.stream()
                         .filter(one -> !WalEnd.isUnknown(one) && hasFinalPosition(one, all))
+                        .filter(one -> !isPassedOver(one, standbys))
                         .map(WalEnd::replayable)
                         .toList();
         return Rollback.obstacle(record)
@@ -498,6 +499,17 @@ public final class Succession {
                 .map(this::waitFor)
                 .orElseGet(() ->
                         awaitingReplay(amongSettled(elapsed, view, all, strays, settled), all));
+    }
+
+    /// Whether the operator has chosen another server, which cannot fetch the WAL of this one, and this one cannot be promoted instead.
+    private boolean isPassedOver(Report one, List<Report> standbys) {
+        return !admitted.test(one.backend())
+                && standbys.stream()
+                        .filter(chosen -> isForced(chosen) && admitted.test(chosen.backend()))
+                        .anyMatch(chosen ->
+                                failedSources.contains(one.backend())
+                                        || Timelines.relation(one, chosen)
+                                                != Relation.SAME_TIMELINE);
     }
 
     /// Replaces the advice to accept a loss while a server only needs time until it can be compared.
@@ -790,7 +802,20 @@ public final class Succession {
                                 .or(() -> replacement.objection(furthest));
         return ambiguity(latest)
                 .or(() -> risk.map(this::waitFor))
-                .orElseGet(() -> successor(view, latest, furthest));
+                .orElseGet(() -> withChoice(successor(view, latest, furthest), furthest, standbys));
+    }
+
+    /// Adds the advice to choose another server if the failover waits for WAL that only a server without a vote has.
+    private Step withChoice(Step step, Report furthest, List<Report> standbys) {
+        return step instanceof Step.Wait
+                        && !admitted.test(furthest.backend())
+                        && standbys.stream().anyMatch(this::isFit)
+                ? waitFor(
+                        Obstacle.divergedHistories(
+                                "backend "
+                                        + furthest.backend()
+                                        + " has WAL that the voting members at the active site cannot fetch"))
+                : step;
     }
 
     /// Returns the servers that may have WAL of the cluster that the most advanced standby lacks.

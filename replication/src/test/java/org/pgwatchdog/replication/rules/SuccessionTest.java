@@ -103,6 +103,24 @@ final class SuccessionTest {
     }
 
     @Test
+    void anOperatorCanPassOverAServerWithoutAVoteWhoseWalCannotBeFetched() {
+        view = view(0, 0, 1);
+        Report[] reports = {silent(0), cutOff(1, 1, 90), cutOff(2, 1, 95)};
+        succession.chooseOnlyAmong(backend -> backend != 2);
+        assertThat(next(reports)).isEqualTo(new Step.CatchUp(1, 2));
+        succession.catchUpFailed();
+        assertWaits(
+                next(reports),
+                "backend 2 has WAL that the voting members at the active site cannot fetch");
+
+        succession = wish(0, 1, true, NO_REPORT);
+        succession.chooseOnlyAmong(backend -> backend != 2);
+        assertThat(next(reports)).isEqualTo(new Step.CatchUp(1, 2));
+        succession.catchUpFailed();
+        assertThat(next(reports)).isEqualTo(new Step.Promote(1));
+    }
+
+    @Test
     void aCrashedBackendThatHasMoreGetsSomeTime() {
         Report crashed = down(0, State.CRASHED_PRIMARY, 1, 100);
         assertWaits(next(crashed, cutOff(1, 1, 90)), "may start again");
