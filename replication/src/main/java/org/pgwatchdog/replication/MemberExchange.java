@@ -36,6 +36,9 @@ final class MemberExchange {
 
     private final AtomicReference<String> told = new AtomicReference<>("");
 
+    /// The members because of which this node has left its cluster.
+    private volatile Optional<Members> leftFor = Optional.empty();
+
     MemberExchange(ClusterServers databases, Cluster cluster, MemberNode node) {
         this.databases = databases;
         this.cluster = cluster;
@@ -48,6 +51,12 @@ final class MemberExchange {
 
     Members members() {
         return databases.roster().members();
+    }
+
+    /// What this node tells the others. The members that a yielding node installs are in no cluster record, so they must not spread.
+    Members announced() {
+        Members installed = members();
+        return leftFor.orElse(installed);
     }
 
     /// Installs members that a majority has stored, unless this node knows later ones.
@@ -84,6 +93,9 @@ final class MemberExchange {
                                 ? other.dropping(node.id())
                                 : other;
                 node.install(next);
+                if (!next.has(node.id())) {
+                    leftFor = Optional.of(other);
+                }
                 databases.use(next);
             }
         } catch (IOException e) {
@@ -94,7 +106,7 @@ final class MemberExchange {
     }
 
     private boolean isReplacedBy(Members other) {
-        return other.supersedes(members()) || other.disowns(members());
+        return leftFor.isEmpty() && (other.supersedes(members()) || other.disowns(members()));
     }
 
     /// Asks the hosts that a forced change has expelled whether their cluster had removed the host that has forced it. They are told
@@ -141,7 +153,7 @@ final class MemberExchange {
     }
 
     private List<Integer> ask(Predicate<Member> which) {
-        Members own = members();
+        Members own = announced();
         Map<Integer, Task<Optional<Members>>> questions = new TreeMap<>();
         own.all().stream()
                 .filter(one -> one.id() != node.id())

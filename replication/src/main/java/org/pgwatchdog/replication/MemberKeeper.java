@@ -11,6 +11,7 @@ import java.util.stream.Stream;
 import org.pgwatchdog.command.time.Task;
 import org.pgwatchdog.command.time.TimeLimit;
 import org.pgwatchdog.command.time.Waits;
+import org.pgwatchdog.replication.epoch.ForcedFields;
 import org.pgwatchdog.replication.epoch.FullRecord;
 import org.pgwatchdog.replication.member.MemberChanges;
 import org.pgwatchdog.replication.member.MemberNode;
@@ -52,6 +53,8 @@ final class MemberKeeper implements MemberChanges {
     private final SiteSwitchover siteSwitchover;
     private final PrimaryClock clock = new PrimaryClock();
     private final SiteSurvey survey;
+    private final ForeignTerms foreignTerms;
+    private final SiteStart siteStart;
     private final Function<Order, Reply> orders;
     private volatile TimeLimit untilAskingExpelled = new TimeLimit(Duration.ZERO);
     private volatile TimeLimit untilSwitchover = new TimeLimit(Duration.ZERO);
@@ -68,13 +71,15 @@ final class MemberKeeper implements MemberChanges {
         this.node = exchange.node();
         this.orders = orders;
         this.siteSwitchover = new SiteSwitchover(databases, cluster, exchange);
-        this.survey = new SiteSurvey(databases, cluster, clock);
+        this.foreignTerms = new ForeignTerms(cluster, exchange, this::store);
+        this.siteStart = new SiteStart(databases, exchange, foreignTerms);
+        this.survey = new SiteSurvey(databases, cluster, clock, foreignTerms);
     }
 
     @Override
     public Members exchange(Members ofSender) {
         exchange.learn(ofSender);
-        return exchange.members();
+        return exchange.announced();
     }
 
     @Override
@@ -164,7 +169,7 @@ final class MemberKeeper implements MemberChanges {
         if (known.yieldingSite().isPresent()) {
             siteSwitchover.request(known, site);
         } else if (site.equals(known.activeSite())) {
-            new SiteStart(databases, exchange).run();
+            siteStart.run();
         } else {
             Members members = awaitReadySite(site, overridden);
             request(members, members.switchingTo(site));
@@ -179,20 +184,20 @@ final class MemberKeeper implements MemberChanges {
             return List.of();
         }
         return site.equals(known.activeSite())
-                ? new SiteStart(databases, exchange).check()
+                ? siteStart.check()
                 : survey.lackOfAddress(awaitReadySite(site, overridden), site).stream().toList();
     }
 
     @Override
     public void startSite(String site) throws StepFailure {
         requireActive(site);
-        new SiteStart(databases, exchange).run();
+        siteStart.run();
     }
 
     @Override
     public List<String> checkStartSite(String site) throws StepFailure {
         requireActive(site);
-        return new SiteStart(databases, exchange).check();
+        return siteStart.check();
     }
 
     private Members withSite(String site) throws StepFailure {
@@ -317,7 +322,7 @@ final class MemberKeeper implements MemberChanges {
                             exchange.keepUp();
                             confirmOwnCopy();
                             reviewSiteWait();
-                            overtakeForeignTerms();
+                            foreignTerms.review();
                         });
         if (!exchange.members().recoveries().isEmpty() && untilAskingExpelled.spent()) {
             untilAskingExpelled = new TimeLimit(ASK_EXPELLED_AGAIN);
@@ -339,26 +344,6 @@ final class MemberKeeper implements MemberChanges {
         }
     }
 
-    /// A host can bring a term from another history of forced changes. If its generation is later than this cluster's, no node may claim a
-    /// term above it, and none may support one below it. The members therefore move on to a still later generation.
-    ///
-    /// All members must answer, because the term could otherwise be that of a site that has been activated.
-    private void overtakeForeignTerms() {
-        long foreign = node.latestGenerationOfTerms();
-        Members members = exchange.members();
-        if (!members.isStored() || foreign <= members.generation()) {
-            return;
-        }
-        List<Integer> current = exchange.askAll().stream().filter(exchange::isCurrent).toList();
-        if (members.equals(exchange.members())
-                && current.containsAll(members.ids(_ -> true))
-                && store(members, members.laterThan(foreign))) {
-            cluster.tell(
-                    true,
-                    "a host has brought an election term from another cluster, so this cluster continues with later terms");
-        }
-    }
-
     private void proceed() {
         Members members = exchange.members();
         if (!isSettled(members)) {
@@ -374,10 +359,7 @@ final class MemberKeeper implements MemberChanges {
             moveToOtherSite(members, view);
         } else if (members.isComplete()) {
             List<Integer> back =
-                    members.ids(one ->
-                            one.lostAt() > 0
-                                    && node.isConnected(one.id())
-                                    && hasCaughtUp(one.id(), view.primary()));
+                    members.ids(one -> one.lostAt() > 0 && hasReturned(one.id(), view.primary()));
             if (!back.isEmpty()) {
                 boolean _ = store(members, members.returned(back));
             }
@@ -432,8 +414,22 @@ final class MemberKeeper implements MemberChanges {
                 .filter(Members::isJoint);
     }
 
+    /// When the link returns after a forced change, the backend status can name the primary of the lost site for a moment.
+    private boolean isRecordedPrimary(int backend) {
+        return backend >= 0
+                && backend == databases.records().known().base().primary()
+                && !exchange.members().is(backend, Stage.REMOTE);
+    }
+
+    /// Whether the server of a lost member has nothing but the cluster's WAL now.
+    private boolean hasReturned(int id, int primary) {
+        return id == primary
+                ? isRecordedPrimary(id) && databases.look(id).is(Report.State.PRIMARY)
+                : node.isConnected(id) && hasCaughtUp(id, primary);
+    }
+
     private boolean hasCaughtUp(int standby, int primary) {
-        if (primary < 0 || !databases.look(standby).streamsFrom(primary)) {
+        if (!isRecordedPrimary(primary) || !databases.look(standby).streamsFrom(primary)) {
             return false;
         }
         Report goal = databases.look(primary);
@@ -521,7 +517,7 @@ final class MemberKeeper implements MemberChanges {
                                     return isExpected
                                                     && current.epoch().isStored()
                                                     && leaving.stream().noneMatch(current::reliesOn)
-                                            ? current.withMembers(next)
+                                            ? ForcedFields.withMembers(current, next)
                                             : current;
                                 });
         exchange.keepUp();

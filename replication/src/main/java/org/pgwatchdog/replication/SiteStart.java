@@ -7,13 +7,19 @@ import org.pgwatchdog.replication.membership.Members;
 import org.pgwatchdog.replication.rules.Report;
 import org.pgwatchdog.replication.step.StepFailure;
 
-/// Ends the wait of this node for the other sites at an operator's request (docs/development/adr/0016-sites.md). Blocks, with a limit.
-record SiteStart(ClusterServers databases, MemberExchange exchange) {
+/// Ends the wait of this node for the other sites, or for the members that may have brought [ForeignTerms], at
+/// an operator's request (docs/development/adr/0016-sites.md). Blocks, with a limit.
+record SiteStart(ClusterServers databases, MemberExchange exchange, ForeignTerms terms) {
     private static final Duration ANSWER = Duration.ofSeconds(2);
 
     void run() throws StepFailure {
-        if (!check().isEmpty()) {
-            exchange.node().confirmSite();
+        if (check().isEmpty()) {
+            return;
+        }
+        exchange.node().confirmSite();
+        if (terms.preventElections() && !terms.overtake(exchange.members())) {
+            throw StepFailure.of(
+                    "too few hosts of this site have confirmed the change; start them, and repeat the command");
         }
     }
 
@@ -22,7 +28,8 @@ record SiteStart(ClusterServers databases, MemberExchange exchange) {
         var _ = exchange.askAll();
         Members members = exchange.members();
         int own = exchange.node().id();
-        if (!exchange.node().awaitsOtherSite() || !members.voters().contains(own)) {
+        boolean waits = exchange.node().awaitsOtherSite() || terms.preventElections();
+        if (!waits || !members.voters().contains(own)) {
             return List.of();
         }
         for (Report server :
@@ -39,6 +46,9 @@ record SiteStart(ClusterServers databases, MemberExchange exchange) {
         return List.of(
                 "site "
                         + members.siteOf(own)
-                        + " starts without having reached the other site. If that site has been activated, both will accept writes, and this one lacks its commits");
+                        + (members.sites().size() > 1
+                                ? " starts without having reached the other site. If that site has been activated"
+                                : " starts without having reached all its hosts. If the quorum has been forced on one of them")
+                        + ", both will accept writes, and this one lacks its commits");
     }
 }

@@ -33,11 +33,17 @@ final class SiteSurvey {
     private final ClusterServers databases;
     private final Cluster cluster;
     private final PrimaryClock clock;
+    private final ForeignTerms foreignTerms;
     private final long started = Scheduler.now();
     private final Map<String, SiteLag> lags = new TreeMap<>();
     private volatile Map<String, SiteState> last = Map.of();
 
-    SiteSurvey(ClusterServers databases, Cluster cluster, PrimaryClock clock) {
+    SiteSurvey(
+            ClusterServers databases,
+            Cluster cluster,
+            PrimaryClock clock,
+            ForeignTerms foreignTerms) {
+        this.foreignTerms = foreignTerms;
         this.clock = clock;
         this.databases = databases;
         this.cluster = cluster;
@@ -172,7 +178,7 @@ final class SiteSurvey {
                 node.awaitsOtherSite() && nodes.contains(node.id())
                         ? "this host has not reached the other site since its boot; if that site has not been activated, run: pgwatchdog site start "
                                 + site
-                        : "";
+                        : foreignTerms.advice().orElse("");
         return members.yieldingSite().isEmpty()
                 ? new SiteState(
                         site,

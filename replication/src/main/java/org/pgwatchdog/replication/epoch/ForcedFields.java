@@ -13,7 +13,7 @@ import org.pgwatchdog.replication.membership.MembersText;
 ///
 /// @param commonTimeline the survivor's timeline when the quorum was forced; empty if it is not known. The lost hosts may have written
 ///     other WAL under any higher ID that the cluster has used since
-/// @param expelled the hosts that have ceased to be members by a forced change
+/// @param expelled the hosts that a forced change has declared lost, and that have ceased to be members
 public record ForcedFields(OptionalLong commonTimeline, List<Member> expelled) {
     private static final String COMMON_TIMELINE = "common-timeline";
     private static final String EXPELLED = "expelled";
@@ -53,6 +53,22 @@ public record ForcedFields(OptionalLong commonTimeline, List<Member> expelled) {
                                 expelled.stream(),
                                 before.all().stream().filter(one -> !forced.has(one.id())))
                         .toList());
+    }
+
+    /// Returns that version with other members. A host that is removed while it is lost counts as expelled, because it may not know of the
+    /// forced change.
+    public static FullRecord withMembers(FullRecord record, Members next) {
+        List<Member> lost =
+                record.members().all().stream()
+                        .filter(one -> one.lostAt() > 0 && !next.has(one.id()))
+                        .toList();
+        ForcedFields fields = of(record);
+        return lost.isEmpty()
+                ? record.withMembers(next)
+                : new ForcedFields(
+                                fields.commonTimeline,
+                                Stream.concat(fields.expelled.stream(), lost.stream()).toList())
+                        .addTo(record.withMembers(next));
     }
 
     /// Returns that version with these fields.

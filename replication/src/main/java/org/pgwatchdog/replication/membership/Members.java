@@ -231,7 +231,8 @@ public record Members(long generation, int nextId, List<String> recoveries, List
                         .map(one -> one.is(Stage.GAINING_VOTE) ? one.in(Stage.ACTIVE) : one));
     }
 
-    /// The members after an operator has declared all others lost. Those at other sites remain members, without a vote.
+    /// The members after an operator has declared all others lost. Those at other sites remain members, without a vote. A kept member that
+    /// an earlier change has declared lost remains so, because its server may have commits of another history.
     ///
     /// @param kept members of one site
     /// @param now see [Member#lostAt]
@@ -250,7 +251,7 @@ public record Members(long generation, int nextId, List<String> recoveries, List
                         .filter(one -> kept.contains(one.id()) || !one.isAt(site))
                         .map(one ->
                                 kept.contains(one.id())
-                                        ? one.in(Stage.ACTIVE).withLostAt(0)
+                                        ? one.in(Stage.ACTIVE)
                                         : one.in(Stage.REMOTE)
                                                 .withLostAt(one.lostAt() > 0 ? one.lostAt() : now))
                         .toList());

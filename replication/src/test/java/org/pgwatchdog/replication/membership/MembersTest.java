@@ -2,6 +2,7 @@ package org.pgwatchdog.replication.membership;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+import static org.assertj.core.api.Assertions.tuple;
 
 import java.util.List;
 import java.util.Set;
@@ -154,6 +155,29 @@ class MembersTest {
         assertThat(ForcedFields.of(read.record()).expelled())
                 .extracting(Member::host)
                 .containsExactly("pg2", "pg1");
+    }
+
+    @Test
+    void aLostMemberRemainsLostWhenALaterForcedChangeKeepsIt() {
+        Members first = THREE.adding("pg3", 5432, "backend3", "west").forcedTo(List.of(3), "a1", 5);
+
+        assertThat(first.forcedTo(List.of(0), "b2", 9).all())
+                .extracting(Member::id, Member::lostAt)
+                .containsExactly(tuple(0, 5L), tuple(3, 9L));
+    }
+
+    @Test
+    void onlyAHostThatIsRemovedWhileItIsLostCountsAsExpelled() {
+        Members forced =
+                THREE.adding("pg3", 5432, "backend3", "west")
+                        .forcedTo(List.of(3), "a1", 5)
+                        .returned(List.of(1));
+
+        FullRecord record =
+                ForcedFields.withMembers(
+                        FullRecord.NONE.withMembers(forced), forced.dropping(0).dropping(1));
+
+        assertThat(ForcedFields.of(record).expelled()).extracting(Member::id).containsExactly(0);
     }
 
     private static FullCopy proposal(long round, Members members) {

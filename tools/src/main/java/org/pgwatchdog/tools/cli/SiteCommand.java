@@ -136,7 +136,8 @@ final class SiteCommand extends CommandGroup {
             name = "start",
             description = {
                 "Lets the active site elect a leader although it has not reached the other site since its hosts have booted.",
-                "Run it on one host of that site.",
+                "It also ends the wait for missing members after a host has brought an election term of a forced quorum.",
+                "Run it on one host of the active site.",
                 "WARNING: First make sure that the quorum has not been forced at the other site. Otherwise, both sites accept writes (docs/failover/sites.md)."
             },
             footer = "  pgwatchdog site start main")
