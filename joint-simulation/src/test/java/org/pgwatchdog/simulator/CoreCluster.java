@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
 import org.pgwatchdog.core.RecordedStep;
 import org.pgwatchdog.core.effect.Effect;
 import org.pgwatchdog.core.event.Event;
+import org.pgwatchdog.core.message.PeerMessage;
 import org.pgwatchdog.core.model.ClusterSnapshot;
 import org.pgwatchdog.core.model.MonotonicTime;
 import org.pgwatchdog.core.model.NodeAddress;
@@ -129,6 +130,9 @@ public final class CoreCluster {
                 new Node(
                         cluster.host(config.localId().value()),
                         SimulatedCore.with(rules).make(asInFiles(config), firstCommandId, memory));
+        if (memory instanceof VoterMemory.Remembered(var stored)) {
+            node.highestTerm = stored.term();
+        }
         return SimulatedCore.watched(node.core, node::stepped);
     }
 
@@ -141,6 +145,11 @@ public final class CoreCluster {
     /// Tells the check of the address how many nodes vote now.
     public void setVoters(int count) {
         cluster.storedVoters = count;
+    }
+
+    /// Ends the checks that assume a single cluster, because an operator may have forced a second one.
+    public void allowSecondCluster() {
+        cluster.maySplit = true;
     }
 
     public NodeAddress addressOf(int id) {
@@ -172,6 +181,7 @@ public final class CoreCluster {
         private final SimulatedCore<Event, Effect, ClusterSnapshot> core;
         private @Nullable NodeLife life;
         private Consumer<Effect> effects = _ -> {};
+        private long highestTerm;
 
         private Node(SimHost host, SimulatedCore<Event, Effect, ClusterSnapshot> core) {
             this.host = host;
@@ -183,7 +193,17 @@ public final class CoreCluster {
                 life = host.life().orElseThrow();
                 effects = drivers.apply(this);
             }
+            if (step.event()
+                    instanceof Event.MessageReceived(_, _, PeerMessage.NodeInformation(var info))) {
+                info.extension()
+                        .ifPresent(said -> highestTerm = Math.max(highestTerm, said.term()));
+            }
             step.effects().orElseThrow().forEach(effects);
+        }
+
+        /// The highest term that it has stored or heard of, as `ModernStack` tracks it.
+        public long highestTerm() {
+            return highestTerm;
         }
 
         private NodeLife life() {

@@ -134,7 +134,7 @@ final class LeaseChecker {
     /// Handles one step of a node.
     void stepped(SimHost host, Event event, ClusterSnapshot after) {
         boolean leads = after.leader().filter(after.local()::equals).isPresent();
-        if (!isSound() || !leads || after.term() == 0) {
+        if (!isSound() || cluster.maySplit || !leads || after.term() == 0) {
             return;
         }
         requireGivingWay(host, event, after);

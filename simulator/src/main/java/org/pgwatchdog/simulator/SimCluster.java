@@ -35,6 +35,9 @@ final class SimCluster {
     /// The number of voters in a cluster that stores its members; otherwise zero.
     int storedVoters;
 
+    /// Whether an operator may have forced a second cluster, which has its own lease and address.
+    boolean maySplit;
+
     /// Whether whatever kills a process also kills the guard of its address, which then stays until the kernel drops it.
     boolean guardsDieToo;
 
@@ -391,6 +394,9 @@ final class SimCluster {
     }
 
     private void checkAddress() {
+        if (maySplit) {
+            return;
+        }
         addressChecker.check();
         leaseChecker.check();
         takeovers.check();

@@ -36,7 +36,7 @@ final class AuthorityChecker {
     /// A leader has granted a permit that lasts until then.
     void permitted(int backend, long end) {
         ClusterRecord record = world.checker.lastRecord();
-        if (record.isInUse() && backend != record.primary()) {
+        if (record.isInUse() && backend != record.primary() && !world.ledger.isSplit()) {
             if (newerCopies().anyMatch(copy -> copy.base().primary() == backend)) {
                 recordedAt[backend] = world.now();
             } else if (end > recordedAt[backend] + OVERLAP) {

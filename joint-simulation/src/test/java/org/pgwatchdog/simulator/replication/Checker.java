@@ -94,7 +94,7 @@ final class Checker {
     private ClusterRecord lastRecord = ClusterRecord.NONE;
     private Promotions lastPromotions = Promotions.NONE;
     private Members lastMembers = Members.NONE;
-    private final Map<Long, Members> generations = new TreeMap<>();
+    private final Map<String, Members> generations = new TreeMap<>();
 
     Checker(World world, Branch first) {
         this.world = world;
@@ -186,6 +186,10 @@ final class Checker {
         if (record > Math.max(branch.fork, branch.acknowledged)) {
             branch.acknowledged = record;
             acknowledgedAt = world.now();
+            world.ledger.acknowledged(primary, record);
+            if (world.ledger.isSplit()) {
+                return;
+            }
             if (!branch.equals(current)) {
                 // Its clients do not wait until the cluster has announced it.
                 madePrimary(primary);
@@ -211,13 +215,15 @@ final class Checker {
 
     /// A server that no permit limits is exempt, but it must not acknowledge a commit that another primary lacks.
     void requireOneWriter() {
-        List<Integer> writers =
+        List<SimPostgres> writers =
                 world.databases.stream()
                         .filter(one -> one.fenced && one.isPrimary() && !one.isSuspended())
-                        .map(one -> one.id)
                         .toList();
-        if (writers.size() > 1) {
-            throw new Complaint(TWO_WRITERS, "backends " + writers);
+        if (writers.size() > 1
+                && writers.stream().map(world.ledger::historyOf).distinct().count()
+                        < writers.size()) {
+            throw new Complaint(
+                    TWO_WRITERS, "backends " + writers.stream().map(one -> one.id).toList());
         }
     }
 
@@ -230,7 +236,7 @@ final class Checker {
     }
 
     private void requireAllCommits(SimPostgres database, String promise) {
-        if (promotedByHand && promise.equals(LOST_COMMIT)) {
+        if ((promotedByHand && promise.equals(LOST_COMMIT)) || world.ledger.isSplit()) {
             return;
         }
         for (Branch branch : branches) {
@@ -254,7 +260,7 @@ final class Checker {
     /// A standby that the first failover has not reached bears no sign of it, so a next leader cannot know.
     void promoted(SimPostgres database) {
         boolean overtaken = chosen.remove(database.id) && isRecordedOtherThan(database.id);
-        if (!world.cluster.isAttached(database.id) || overtaken) {
+        if (!world.cluster.isAttached(database.id) || overtaken || world.ledger.isSplit()) {
             // The cluster has given it up meanwhile.
             branches.add(database.branch);
             return;
@@ -298,6 +304,7 @@ final class Checker {
             throw new Complaint(OVERWRITTEN, "backend " + primary.id + " does not answer as one");
         }
         requireAllCommits(primary, OVERWRITTEN);
+        world.ledger.overwritten(database, primary);
     }
 
     void restored(SimPostgres database) {
@@ -425,7 +432,8 @@ final class Checker {
     boolean expectsNoAlarm() {
         return world.plan.isManaged()
                 && (world.mutant == Mutant.NONE || world.mutant.complaint.equals(FALSE_ALARM))
-                && !tampered;
+                && !tampered
+                && !world.ledger.isSplit();
     }
 
     /// The WAL bound must not change the course of a failover, except that it rules out the timeline of a lost successor.
@@ -497,9 +505,11 @@ final class Checker {
         return lastMembers;
     }
 
-    /// All nodes must get the same members for each generation.
+    /// All nodes must get the same members for each generation of a history.
     void installed(Members members) {
-        Members first = generations.computeIfAbsent(members.generation(), _ -> members);
+        Members first =
+                generations.computeIfAbsent(
+                        members.recoveries() + " " + members.generation(), _ -> members);
         if (!first.equals(members)) {
             throw new Complaint(LOST_CHANGE, members + " instead of " + first);
         }

@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import org.pgwatchdog.core.model.WatchdogState;
@@ -33,6 +34,9 @@ final class MemberRun {
     final World world;
     final JointRun run;
 
+    /// The hosts that a cluster was asked to add.
+    private final Set<Integer> requested = new TreeSet<>();
+
     /// A command of the operator.
     interface Command {
         void run(MemberChanges node) throws StepFailure;
@@ -44,17 +48,21 @@ final class MemberRun {
     }
 
     static World world(long seed, Mutant mutant) {
-        var world = new World(seed, mutant, chance -> Plan.drawJoint(chance, HOSTS));
+        return world(seed, mutant, HOSTS);
+    }
+
+    static World world(long seed, Mutant mutant, int hosts) {
+        var world = new World(seed, mutant, chance -> Plan.drawJoint(chance, hosts));
         world.changesMembers = true;
         world.primaryOnly = seed % 2 == 0;
         world.founders = FOUNDERS;
         world.cluster.cores.foundedBy(FOUNDERS);
         world.cluster.pools.forEach(pool -> pool.attached.removeIf(id -> id >= FOUNDERS));
-        world.databases.subList(FOUNDERS, HOSTS).forEach(one -> retire(world, one));
+        world.databases.subList(FOUNDERS, hosts).forEach(one -> retire(world, one));
         return world;
     }
 
-    private static void retire(World world, SimPostgres server) {
+    static void retire(World world, SimPostgres server) {
         server.host.installed = false;
         world.faults.powerOff(server);
     }
@@ -163,22 +171,32 @@ final class MemberRun {
                         .findFirst()
                         .orElse(next);
         if (id < HOSTS) {
-            var _ =
-                    orderLeader(
-                            "add " + id,
-                            node -> {
-                                Member added =
-                                        node.add(
-                                                Plan.nameOf(id),
-                                                5432,
-                                                number -> nameOf(id, number),
-                                                world.hosts.get(id).site);
-                                Members members = node.exchange(Members.NONE);
-                                world.after(
-                                        1000,
-                                        () -> setUp(world.databases.get(added.id()), members));
-                            });
+            var _ = orderLeader("add " + id, adding(id));
         }
+    }
+
+    /// Puts a host that no cluster has used at this site, and returns whether it is one.
+    boolean reserve(int id, String site) {
+        SimHost host = world.hosts.get(id);
+        boolean isUnused = !requested.contains(id);
+        if (isUnused) {
+            host.site = site;
+        }
+        return isUnused;
+    }
+
+    Command adding(int id) {
+        return node -> {
+            requested.add(id);
+            Member added =
+                    node.add(
+                            Plan.nameOf(id),
+                            5432,
+                            number -> nameOf(id, number),
+                            world.hosts.get(id).site);
+            Members members = node.exchange(Members.NONE);
+            world.after(1000, () -> setUp(world.databases.get(added.id()), members));
+        };
     }
 
     /// Each simulated host has a fixed number, so a request that another one has overtaken is canceled.

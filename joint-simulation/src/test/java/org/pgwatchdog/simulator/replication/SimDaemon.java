@@ -36,6 +36,9 @@ final class SimDaemon {
     /// Whether a [Hook] is running.
     boolean inHook;
 
+    /// The last warning that it has shown.
+    String warning = "";
+
     SimDaemon(World world, SimHost host) {
         this.world = world;
         this.host = host;

@@ -114,6 +114,7 @@ final class SimHost {
     FullCopy store(FullCopy request) {
         FullCopy stored = copy.after(request);
         copy = stored;
+        world.ledger.stored(stored.record().members());
         if (world.mutant == Mutant.LOSES_THE_RECORD_IN_A_POWER_FAILURE) {
             world.after(30_000, () -> writtenBack = copy.equals(stored) ? stored : writtenBack);
         }

@@ -79,14 +79,32 @@ record SimMemberNode(SimDaemon daemon) implements MemberNode {
                         + members.generation()
                         + ": "
                         + members.all().stream().map(one -> one.id() + " " + one.stage()).toList());
-        daemon.world.checker.installed(members);
+        if (members.has(id()) || !daemon.world.ledger.isSplit()) {
+            daemon.world.checker.installed(members);
+        }
+        daemon.world.ledger.installed(daemon.host, members);
         daemon.host.members = members;
         core().offer(eventFor(members));
         tellBridge(members);
         daemon.world.faults.failoverUnderWay();
         if (!members.has(id())) {
-            daemon.after(100, daemon.host::killDaemon);
+            leave();
         }
+    }
+
+    /// Does what `MemberInstaller` does on a host that is no longer a member.
+    private void leave() {
+        SimPostgres server = daemon.world.databases.get(id());
+        if (server.isPrimary()) {
+            server.crash();
+            server.markStandby();
+        }
+        daemon.after(
+                100,
+                () -> {
+                    daemon.host.killDaemon();
+                    server.stop();
+                });
     }
 
     @Override
@@ -149,7 +167,7 @@ record SimMemberNode(SimDaemon daemon) implements MemberNode {
 
     @Override
     public long latestGenerationOfTerms() {
-        return Event.MembersChanged.generationOf(core().state().term());
+        return Event.MembersChanged.generationOf(core().highestTerm());
     }
 
     @Override

@@ -322,5 +322,6 @@ record SimNodeCluster(SimDaemon daemon) implements Cluster, EvidenceSource {
     @Override
     public void tell(boolean warning, String text) {
         daemon.log(text);
+        daemon.warning = warning ? text : daemon.warning;
     }
 }

@@ -139,7 +139,7 @@ final class SimPrimaryAddress implements AddressDriver {
         host.primaryAddressUntil = leaseEnd + KERNEL_LATE;
         List<Integer> holders =
                 world.hosts.stream().filter(SimHost::hasPrimaryAddress).map(one -> one.id).toList();
-        if (holders.size() > 1) {
+        if (holders.size() > 1 && !world.ledger.isSplit()) {
             throw new Checker.Complaint(TWO_HOSTS, "hosts " + holders + " at " + world.now());
         }
     }

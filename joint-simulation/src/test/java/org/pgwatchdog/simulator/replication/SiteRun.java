@@ -138,9 +138,12 @@ final class SiteRun {
     }
 
     void addSecondSite() {
+        addSecondSite(world.chance.below(2) == 0 ? 1 : 3);
+    }
+
+    void addSecondSite(int hosts) {
         world.hosts.subList(world.founders, world.hosts.size()).forEach(host -> host.site = SECOND);
-        int size = world.founders + (world.chance.below(2) == 0 ? 1 : 3);
-        while (members.ids().size() < size) {
+        while (members.ids().size() < world.founders + hosts) {
             members.add();
             run.pass(2500);
         }

@@ -47,6 +47,9 @@ final class World {
     /// Whether the members can change; set before the run begins.
     boolean changesMembers;
 
+    /// Whether the operator may force a quorum beside a running cluster; set before the run begins.
+    boolean operatorErrs;
+
     /// Whether the archive gets the segments of each primary, and not only the history files; set before the run begins.
     boolean hasSegments;
 
@@ -70,6 +73,7 @@ final class World {
     final Faults faults;
     final Checker checker;
     final AuthorityChecker authority;
+    final CommitLedger ledger = new CommitLedger(this);
     final Availability availability = new Availability(this);
 
     /// All that has happened, for the report of a failure.
@@ -190,8 +194,10 @@ final class World {
             servedAt[database.id] = servedAt(database);
         }
         cluster.tick();
-        checker.tick();
-        authority.tick();
+        if (!ledger.isSplit()) {
+            checker.tick();
+            authority.tick();
+        }
         after(TICK, this::tick);
     }
 
