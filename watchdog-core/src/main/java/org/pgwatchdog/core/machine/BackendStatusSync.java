@@ -2,8 +2,10 @@ package org.pgwatchdog.core.machine;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.TreeMap;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.pgwatchdog.core.cluster.ClusterState;
@@ -69,6 +71,9 @@ final class BackendStatusSync {
     private final InterlockedNatives interlocked;
     private final CrossedReports crossing = new CrossedReports();
 
+    /// The latest question of each built-in watchdog that this leader has yet to answer.
+    private final Map<NodeId, Integer> deferred = new TreeMap<>();
+
     /// The standbys that have told this new leader what they know. A standby that follows this leader listens to no
     /// other, so its answer is its latest knowledge of earlier ones.
     private final StatusAcks inquiry;
@@ -89,8 +94,13 @@ final class BackendStatusSync {
     // All nodes.
 
     /// Answers a peer that asks for the backend status (`d`), in every state: with the cluster's status, or on a
-    /// leader perhaps with that of its own pool; with ERROR while neither is known.
+    /// leader perhaps with that of its own pool; with ERROR while neither is known. A built-in watchdog that is starting would
+    /// ignore the ERROR and wait for 8 s, so a leader that is still gathering the status answers it afterwards.
     void serve(RemoteNode from, int id) {
+        if (cluster.leadsLocally() && !isSettled() && !from.runsPgwatchdog()) {
+            deferred.put(from.id(), id);
+            return;
+        }
         boolean counts = cluster.leadsLocally() ? isSettled() : isClusterStatus;
         Optional<BackendStatuses> known = cluster.backends().filter(_ -> counts);
         if (known.isEmpty()) {
@@ -101,6 +111,20 @@ final class BackendStatusSync {
         if (cluster.leadsLocally()) {
             readers.asked(from.id(), id);
         }
+    }
+
+    /// Answers the deferred questions if that is possible now.
+    void serveDeferred() {
+        if (deferred.isEmpty() || !cluster.leadsLocally() || !isSettled()) {
+            return;
+        }
+        for (RemoteNode node : cluster.activeRemotes()) {
+            Integer id = deferred.get(node.id());
+            if (id != null) {
+                serve(node, id);
+            }
+        }
+        deferred.clear();
     }
 
     private PeerMessage statusFor(RemoteNode node, BackendStatuses known) {
@@ -556,6 +580,7 @@ final class BackendStatusSync {
         watchedUntil = MonotonicTime.ZERO;
         halfWrittenUntil = MonotonicTime.ZERO;
         interlocked.forget();
+        deferred.clear();
         crossing.forget();
         gatheredIn = NEVER;
         inquiry.clear();

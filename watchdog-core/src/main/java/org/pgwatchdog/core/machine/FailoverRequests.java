@@ -270,6 +270,7 @@ final class FailoverRequests {
         if (statusSync.tick()) {
             resume();
         }
+        statusSync.serveDeferred();
         cluster.consensus().takeReviewed().ifPresent(this::carryOutReviewed);
         dispatch.tick();
         if (cluster.witness().isOn()) {

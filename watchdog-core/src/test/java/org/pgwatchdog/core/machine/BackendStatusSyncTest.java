@@ -280,6 +280,24 @@ final class BackendStatusSyncTest {
     }
 
     @Test
+    void aBuiltInWatchdogGetsItsAnswerWhenTheLeaderKnowsTheStatus() {
+        SoloNode leader = fresh();
+        report(leader, ALL_UP);
+        leader.joins(Configs.extendedInfo(0, WatchdogState.STANDBY, 1));
+        leader.joins(Configs.nativeInfo(2, WatchdogState.STANDBY));
+
+        assertThat(sentTo(2, leader.hear(2, 60, new PeerMessage.GetBackendStatus()))).isEmpty();
+
+        assertThat(answerBook(leader, 0, PROMOTED))
+                .containsOnlyOnce(
+                        new Effect.Send(
+                                NodeId.of(2),
+                                60,
+                                new PeerMessage.BackendStatusData(PROMOTED, "n1")));
+        assertThat(sentTo(2, leader.pass(Duration.ofSeconds(1)))).doesNotContain("D");
+    }
+
+    @Test
     void whereNobodyKnowsBetterItsOwnWordCountsAfterTwoSeconds() {
         SoloNode leader = fresh();
         report(leader, ALL_UP);
