@@ -32,6 +32,7 @@ import org.pgwatchdog.database.process.PrimaryRestart;
 import org.pgwatchdog.database.process.Processes;
 import org.pgwatchdog.database.process.Shutdown;
 import org.pgwatchdog.database.process.StartupProcess;
+import org.pgwatchdog.database.process.StuckShutdown;
 import org.pgwatchdog.database.process.WalReceivers;
 import org.pgwatchdog.database.programs.CollectedLog;
 import org.pgwatchdog.database.programs.ControlData;
@@ -597,6 +598,12 @@ public final class LocalServer implements ServerControl {
         if (running.isPresent() && data.isShuttingDown()) {
             new Shutdown(data, running.get(), () -> false).run(LongStep.STALL_LIMIT);
         }
+    }
+
+    /// Whether its shutdown appears to wait for something that will never happen. [#completeShutdown] ends that.
+    public boolean isShutdownStuck() throws IOException {
+        return data.isShuttingDown()
+                && data.postmaster().filter(StuckShutdown::seemsStuck).isPresent();
     }
 
     /// Why it would not start again with its present configuration; empty if no check finds a reason.

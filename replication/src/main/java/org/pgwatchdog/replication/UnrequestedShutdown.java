@@ -28,7 +28,16 @@ final class UnrequestedShutdown {
 
     /// Examines the server. Call it every few seconds.
     void check() throws IOException {
-        if (!isInProgress() || !canBeReplaced()) {
+        if (!isInProgress()) {
+            grace = null;
+        } else if (mayIntervene() && server.isShutdownStuck()) {
+            cluster.tell(
+                    true,
+                    "the shutdown of backend "
+                            + backend
+                            + " seems stuck, as after a request during crash recovery; completing it");
+            server.completeShutdown();
+        } else if (!canBeReplaced()) {
             grace = null;
         } else if (grace == null) {
             grace = new TimeLimit(GRACE);
@@ -53,9 +62,12 @@ final class UnrequestedShutdown {
     private boolean canBeReplaced() {
         ClusterView view = cluster.view();
         return view.inTouch()
-                && !view.paused()
-                && !cluster.isInMaintenance()
+                && mayIntervene()
                 && view.isAttached(backend)
                 && view.attached().size() > 1;
+    }
+
+    private boolean mayIntervene() {
+        return !cluster.view().paused() && !cluster.isInMaintenance();
     }
 }

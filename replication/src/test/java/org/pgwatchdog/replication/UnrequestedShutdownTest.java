@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.pgwatchdog.command.progress.LongStep;
 
 /// A shutdown that waits for a session does not keep new clients away.
 @Tag("slow")
@@ -31,6 +32,34 @@ final class UnrequestedShutdownTest {
                     () -> !trio.server(0).runs() && !trio.server(2).runs());
             assertThat(trio.server(0).data().control().isShutDown()).isTrue();
             trio.start(2);
+            faults.failOver(1, "1");
+        }
+    }
+
+    @Test
+    void aShutdownThatInterruptsCrashRecoveryIsCompleted() throws Exception {
+        try (Faults faults = Faults.inSynchronousCluster()) {
+            Trio trio = faults.trio();
+            trio.maintenance = true;
+            trio.sql(0, "CHECKPOINT; CREATE TABLE later (n int)");
+            // The pipe holds the startup process up before the replay.
+            trio.sh(
+                    """
+                    server=$(head -n 1 d0/postmaster.pid) file=d0/pg_logical/replorigin_checkpoint
+                    mv $file saved; mkfifo $file
+                    pkill -KILL -P $server -f walwriter
+                    until pgrep -P $server -f startup; do sleep 0.05; done
+                    kill -INT $server
+                    until grep -q stopping d0/postmaster.pid; do sleep 0.05; done
+                    cat saved >$file; mv saved $file
+                    """);
+            await().during(Duration.ofSeconds(2))
+                    .atMost(Trio.PATIENCE)
+                    .until(() -> trio.server(0).isShutdownStuck());
+
+            trio.maintenance = false;
+
+            await().atMost(LongStep.STALL_LIMIT.dividedBy(2)).until(() -> !trio.server(0).runs());
             faults.failOver(1, "1");
         }
     }

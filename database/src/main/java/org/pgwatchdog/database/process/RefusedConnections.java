@@ -19,6 +19,18 @@ final class RefusedConnections {
                 .ifPresent(RefusedConnections::terminateIfLast);
     }
 
+    /// The children besides these and the logging collector.
+    static List<ProcessHandle> otherChildren(ProcessHandle postmaster) {
+        String own = WalReceivers.titleOf(postmaster);
+        return postmaster
+                .children()
+                .filter(child -> {
+                    String title = WalReceivers.titleOf(child);
+                    return !title.equals(own) && !LOGGER.matcher(title).matches();
+                })
+                .toList();
+    }
+
     private static void terminateIfLast(ProcessHandle postmaster) {
         String title = WalReceivers.titleOf(postmaster);
         List<ProcessHandle> children =

@@ -26,7 +26,7 @@ import org.slf4j.LoggerFactory;
 /// sender has output pending. After the checkpoint, it waits until the standbys have confirmed all WAL and the archiver has
 /// finished. This class ends the first wait by terminating WAL senders, and the second by an immediate shutdown. At that
 /// point `pg_control` already says "shut down", so the next start needs no crash recovery. A standby can also wait for its WAL
-/// receiver; see [WalReceivers#terminate]. Any server can wait for [RefusedConnections].
+/// receiver; see [WalReceivers#terminate]. Any server can wait for [RefusedConnections], or be in a [StuckShutdown].
 public final class Shutdown {
     private static final Logger LOG = LoggerFactory.getLogger(Shutdown.class);
 
@@ -41,6 +41,9 @@ public final class Shutdown {
 
     /// How long a killed postmaster may exist without any activity. Releasing a large shared memory takes longer.
     private static final Duration KILL_MAX = Duration.ofSeconds(10);
+
+    /// How long a shutdown must have made no progress before it can count as a [StuckShutdown].
+    private static final Duration STUCK = Duration.ofSeconds(1);
 
     private static final Duration POLL = Duration.ofMillis(100);
     private static final int SIGQUIT = 3;
@@ -58,6 +61,7 @@ public final class Shutdown {
 
     private final Set<ProcessHandle> terminated = new HashSet<>();
     private @Nullable Future<ControlFile> reading;
+    private boolean stuck;
 
     /// @param abandoned whether the caller ends the server in another way, so that [#run] must return at once
     public Shutdown(DataDirectory data, Postmaster postmaster, BooleanSupplier abandoned) {
@@ -92,7 +96,9 @@ public final class Shutdown {
                         "requesting an immediate shutdown of PostgreSQL, because {}: {}",
                         clean
                                 ? "it still waits for a standby or for the archiver after its shutdown checkpoint"
-                                : step.describeStall(),
+                                : stuck
+                                        ? "a fast shutdown cannot end its crash recovery"
+                                        : step.describeStall(),
                         data.path());
                 stopImmediately();
             }
@@ -114,7 +120,11 @@ public final class Shutdown {
             WalSenders senders = begun ? new WalSenders(Map.of()) : WalSenders.of(postmaster);
             step.report(activity.writtenBytes(), 0);
             step.noteActivity(activity.counter(!senders.all().isEmpty()) + senders.highestLsn());
-            if (step.isStalled()) {
+            stuck =
+                    !begun
+                            && step.progress().idleMillis() >= STUCK.toMillis()
+                            && StuckShutdown.seemsStuck(postmaster);
+            if (stuck || step.isStalled()) {
                 return false;
             }
             if (control.isPresent()) {
