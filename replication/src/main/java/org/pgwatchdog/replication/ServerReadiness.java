@@ -181,7 +181,7 @@ public final class ServerReadiness {
     }
 
     private void compare(ReplicationPlan.Member primary, Clients clients, boolean changed)
-            throws IOException {
+            throws IOException, StepFailure {
         if (changed
                 || compared.spent()
                 || differences.stream().anyMatch(one -> one.result() != Result.WARNS)) {

@@ -25,6 +25,7 @@ import org.pgwatchdog.replication.parameters.ServerProfile.Source;
 import org.pgwatchdog.replication.rules.HostFinding;
 import org.pgwatchdog.replication.sql.Sql;
 import org.pgwatchdog.replication.sql.StatusQueries;
+import org.pgwatchdog.replication.step.StepFailure;
 
 /// The part of a [PrimaryComparison] that applications would notice if the standby of this host were promoted. Blocks.
 ///
@@ -51,7 +52,8 @@ record SuccessorComparison(
     private static final List<HbaRule> EVERYBODY =
             List.of(HbaFile.rule("host all all all md5").orElseThrow());
 
-    List<HostFinding> with(ReplicationPlan.Member primary, Path data) throws IOException {
+    List<HostFinding> with(ReplicationPlan.Member primary, Path data)
+            throws IOException, StepFailure {
         try (Sql session = PrimaryComparison.session(plan, primary, ReplicationPlan.DATABASE)) {
             Source remote = PrimaryComparison.source(session);
             ServerProfile theirs = ServerProfile.read(remote);
@@ -78,6 +80,9 @@ record SuccessorComparison(
             }
             found.addAll(needs.missingSoftware(owner, pair.settings(Map.of())));
             found.addAll(needs.unusableDirectories(data, theirs.version()));
+            new TablespaceFiles(plan, plan.member(backend), data)
+                    .check(needs.databases())
+                    .ifPresent(found::add);
             // Each report of a server has the parameters on which replication depends, so the
             // forecast compares those itself.
             pair.settingDifferences(Map.of()).stream()

@@ -7,10 +7,16 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
+import org.pgwatchdog.replication.advice.HostWording;
+import org.pgwatchdog.replication.parameters.HostRequirements;
+import org.pgwatchdog.replication.parameters.ServerProfile;
+import org.pgwatchdog.replication.parameters.ServerProfile.Source;
+import org.pgwatchdog.replication.sql.Sql;
 
 /// Compares real servers, with the privileges that `setup` gives to `replication_user`.
 @Execution(ExecutionMode.CONCURRENT)
@@ -107,6 +113,40 @@ class PrimaryComparisonTest {
                     .satisfiesExactly(
                             one -> assertThat(one).contains("tablespace fast"),
                             one -> assertThat(one).startsWith("NOT_COMPARED only the tablespaces"));
+        }
+    }
+
+    /// The servers of one host have the same libraries, so only the answer about the local versions is altered.
+    @Test
+    void anotherVersionOfACollationLibraryIsReportedIfItIsUsed() throws Exception {
+        try (Trio trio = new Trio()) {
+            Source primary = query -> Sql.askAsOwner(trio.server(0), query);
+            Source local =
+                    query ->
+                            Sql.askAsOwner(
+                                    trio.server(1),
+                                    query.replace("max(version)", "max(version) || '.1'"));
+            ServerProfile profile = ServerProfile.read(primary);
+            var settings =
+                    ConfigurationPair.of(
+                                    profile,
+                                    profile,
+                                    Optional.empty(),
+                                    ConfigurationCopy.ofFiles(primary),
+                                    HostWording.LOCAL)
+                            .settings(Map.of());
+            var needs = new HostRequirements(primary, HostWording.LOCAL);
+            needs.addDatabase("postgres", primary);
+            assertThat(needs.missingSoftware(local, settings)).asString().doesNotContain("ICU");
+
+            trio.sql(0, "CREATE TABLE names (name text COLLATE \"de-x-icu\")");
+            needs.addDatabase("postgres", primary);
+
+            assertThat(needs.missingSoftware(primary, settings)).isEmpty();
+            assertThat(needs.missingSoftware(local, settings))
+                    .asString()
+                    .containsPattern(
+                            "collations of ICU have version [0-9.]+\\.1 on this host .* database postgres");
         }
     }
 

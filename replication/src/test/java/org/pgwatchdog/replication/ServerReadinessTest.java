@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.pgwatchdog.replication.fitness.FindingKind;
 import org.pgwatchdog.replication.rules.ClusterView;
 import org.pgwatchdog.replication.rules.HostFinding.Result;
 import org.pgwatchdog.replication.rules.HostFinding.Step;
@@ -118,5 +119,41 @@ final class ServerReadinessTest {
                                                         one.backend(),
                                                         one.trouble()))
                                 .anyMatch(text -> text.matches(finding + ".*")));
+    }
+
+    @Test
+    void aStandbyThatLacksTheFilesOfATablespaceIsFound() throws Exception {
+        try (Trio trio = new Trio().form()) {
+            Prerequisites needs = trio.prerequisites(0);
+            needs.grant(needs.ofComparison(), "");
+            ConfigurationCopy.store(trio.server(0));
+            trio.sql(
+                    0,
+                    """
+                    SET allow_in_place_tablespaces = on;
+                    CREATE TABLESPACE fast LOCATION '';
+                    CREATE TABLE cold TABLESPACE fast AS SELECT 1 AS n;
+                    CREATE UNLOGGED TABLE scratch (n int) TABLESPACE fast;
+                    """);
+            ServerReadiness standby = trio.node(1).readiness().getFirst();
+            trio.until(
+                    "the replay",
+                    () ->
+                            trio.sql(1, "SELECT count(*) FROM pg_class WHERE relname = 'scratch'")
+                                    .equals("1"));
+            trio.until("no findings", () -> standby.check(VIEW, CLIENTS, true).isEmpty());
+
+            // As after a start without the volume, when the replay has created the directories
+            // again.
+            trio.sh("rm d1/" + trio.sql(1, "SELECT pg_relation_filepath('cold')"));
+
+            assertThat(standby.check(VIEW, CLIENTS, true))
+                    .singleElement()
+                    .satisfies(one -> {
+                        assertThat(one.kind()).isEqualTo(FindingKind.DISK_BROKEN);
+                        assertThat(one.trouble().toString())
+                                .contains("lacks the file pg_tblspc/", "database copy 1");
+                    });
+        }
     }
 }

@@ -28,15 +28,16 @@ public final class HostRequirements {
 
     private static final String DATABASES =
             """
-            SELECT datname, datcollate, datctype, (datallowconn AND datconnlimit <> -2)::int FROM pg_database
-            ORDER BY datname <> 'postgres', datname\
+            SELECT datname, datcollate, datctype, (datallowconn AND datconnlimit <> -2)::int,
+              coalesce(to_jsonb(d) ->> 'datlocprovider', 'c'), current_setting('server_version_num')::int / 10000
+            FROM pg_database d ORDER BY datname <> 'postgres', datname\
             """;
 
-    /// The extensions of one database, and the locales of the operating system that its objects use as collations.
+    /// The extensions of one database, and the providers and locales of the collations that its objects use.
     private static final String OBJECTS =
             """
             SELECT 'extension', extname::text FROM pg_extension UNION
-            SELECT 'locale', collcollate::text FROM pg_collation c WHERE collprovider = 'c' AND EXISTS
+            SELECT collprovider::text, coalesce(collcollate::text, '-') FROM pg_collation c WHERE collprovider IN ('c', 'i') AND EXISTS
               (SELECT FROM pg_depend WHERE refclassid = 'pg_collation'::regclass AND refobjid = c.oid)\
             """;
 
@@ -68,6 +69,7 @@ public final class HostRequirements {
     private final Map<String, String> tablespaces = new TreeMap<>();
     private final List<String> databases = new ArrayList<>();
     private final HostWording host;
+    private final CollationVersions collations;
 
     /// Each of these maps a name to the first database that needs it.
     private final Map<String, String> databaseLocales = new TreeMap<>();
@@ -79,7 +81,12 @@ public final class HostRequirements {
     public HostRequirements(Source primary, HostWording host) throws IOException {
         this.host = host;
         primary.rows(2, TABLESPACES).forEach(row -> tablespaces.put(row.get(0), row.get(1)));
-        for (List<String> row : primary.rows(4, DATABASES)) {
+        List<List<String>> all = primary.rows(6, DATABASES);
+        this.collations =
+                new CollationVersions(
+                        primary, all.isEmpty() ? 0 : Integer.parseInt(all.getFirst().getLast()));
+        for (List<String> row : all) {
+            collations.use(row.get(4), row.get(1), row.get(0));
             databaseLocales.putIfAbsent(row.get(1), row.get(0));
             databaseLocales.putIfAbsent(row.get(2), row.get(0));
             if (row.get(3).equals("1")) {
@@ -96,8 +103,14 @@ public final class HostRequirements {
     /// Adds what one of the [#databases] needs.
     public void addDatabase(String name, Source database) throws IOException {
         for (List<String> row : database.rows(2, OBJECTS)) {
-            (row.get(0).equals("extension") ? extensions : collationLocales)
-                    .putIfAbsent(row.get(1), name);
+            if (row.get(0).equals("extension")) {
+                extensions.putIfAbsent(row.get(1), name);
+                continue;
+            }
+            collations.use(row.get(0), row.get(1), name);
+            if (row.get(0).equals("c")) {
+                collationLocales.putIfAbsent(row.get(1), name);
+            }
         }
     }
 
@@ -163,7 +176,7 @@ public final class HostRequirements {
         return found;
     }
 
-    /// The libraries, extensions and locales that this host lacks.
+    /// The libraries, extensions and locales that this host lacks, or has in another version.
     ///
     /// @param local a superuser's sessions with the server of this host
     public List<HostFinding> missingSoftware(Source local, SettingComparison settings)
@@ -178,6 +191,7 @@ public final class HostRequirements {
         List<HostFinding> found = new ArrayList<>(missingLibraries(answers, settings));
         found.addAll(missingExtensions(answers, settings.primary().version()));
         found.addAll(missingLocales(names(answers.rows(2, locales)), uses, settings));
+        found.addAll(collations.differences(local, settings.primary().version(), host));
         return found;
     }
 

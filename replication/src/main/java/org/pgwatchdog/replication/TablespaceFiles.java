@@ -1,0 +1,112 @@
+package org.pgwatchdog.replication;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.pgwatchdog.command.time.TimeLimit;
+import org.pgwatchdog.replication.fitness.FindingKind;
+import org.pgwatchdog.replication.rules.HostFinding;
+import org.pgwatchdog.replication.sql.Sql;
+import org.pgwatchdog.session.SessionException;
+
+/// Finds a standby that runs without the volume of a tablespace. PostgreSQL does not notice that, and its replay creates the directories
+/// and the changed files anew, so the check looks for the files that the standby's own catalogs name. Blocks, with a limit.
+///
+/// @param data the data directory of `own`, which is on this host
+record TablespaceFiles(ReplicationPlan plan, ReplicationPlan.Member own, Path data) {
+    /// After this time, no further database is examined.
+    private static final Duration LIMIT = Duration.ofSeconds(3);
+
+    /// The oldest files of each tablespace other than `pg_default` and `pg_global`. Unlogged relations have none on a standby.
+    private static final String FILES =
+            """
+            SELECT pg_relation_filepath(oid) FROM (
+              SELECT oid, row_number() OVER (PARTITION BY reltablespace ORDER BY relfilenode) AS place FROM pg_class
+              WHERE relpersistence = 'p' AND relfilenode <> 0 AND coalesce(nullif(reltablespace, 0),
+                (SELECT dattablespace FROM pg_database WHERE datname = current_database())) NOT IN (1663, 1664)) AS stored
+            WHERE place <= 100 AND pg_relation_filepath(oid) IS NOT NULL\
+            """;
+
+    /// A database whose default tablespace is missing accepts no connections, so its directory is examined instead.
+    private static final String DATABASES =
+            "SELECT dattablespace, oid FROM pg_database WHERE dattablespace <> 1663 AND datconnlimit <> -2";
+
+    Optional<HostFinding> check(List<String> databases) throws IOException {
+        try (Stream<Path> links = Files.list(data.resolve("pg_tblspc"))) {
+            if (links.findAny().isEmpty()) {
+                return Optional.empty();
+            }
+        }
+        var time = new TimeLimit(LIMIT);
+        int backend = own.backend();
+        return missingDatabase()
+                .or(() ->
+                        databases.stream()
+                                .takeWhile(_ -> !time.spent())
+                                .flatMap(name -> missingIn(name).stream())
+                                .findFirst())
+                .map(file ->
+                        FindingKind.DISK_BROKEN.onBackend(
+                                backend,
+                                "backend "
+                                        + backend
+                                        + " lacks "
+                                        + file
+                                        + " in a tablespace, so it may have started without that volume",
+                                "stop that server and mount the volume; its files are out of date, so then run: pgwatchdog database copy "
+                                        + backend));
+    }
+
+    private Optional<String> missingDatabase() {
+        try (Sql session = session(ReplicationPlan.DATABASE)) {
+            List<List<String>> missing =
+                    session.ask(DATABASES).stream()
+                            .filter(row -> !hasDirectory(row.getFirst(), row.getLast()))
+                            .toList();
+            return missing.isEmpty()
+                    ? Optional.empty()
+                    : session.ask(DATABASES).stream()
+                            .filter(missing::contains)
+                            .findFirst()
+                            .map(row -> "the database with OID " + row.getLast());
+        } catch (SessionException _) {
+            return Optional.empty(); // Other checks report failed logins.
+        }
+    }
+
+    private boolean hasDirectory(String tablespace, String database) {
+        try (Stream<Path> versions = Files.list(data.resolve("pg_tblspc").resolve(tablespace))) {
+            return versions.anyMatch(
+                    version -> Files.exists(version.resolve(database).resolve("PG_VERSION")));
+        } catch (IOException _) {
+            return false;
+        }
+    }
+
+    /// The catalog is read again, because the replay may have dropped the relation meanwhile.
+    private Optional<String> missingIn(String database) {
+        try (Sql session = session(database)) {
+            List<List<String>> missing =
+                    session.ask(FILES).stream()
+                            .filter(row -> Files.notExists(data.resolve(row.getFirst())))
+                            .toList();
+            return missing.isEmpty()
+                    ? Optional.empty()
+                    : session.ask(FILES).stream()
+                            .filter(missing::contains)
+                            .findFirst()
+                            .map(row ->
+                                    "the file " + row.getFirst() + " of the database " + database);
+        } catch (SessionException _) {
+            return Optional.empty();
+        }
+    }
+
+    private Sql session(String database) {
+        return PrimaryComparison.session(plan, own, database);
+    }
+}
