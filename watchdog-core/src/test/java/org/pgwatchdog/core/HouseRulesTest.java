@@ -42,7 +42,6 @@ final class HouseRulesTest {
             Configuration 6: temporary files
             ControlServer 4: a socket
             DataDirectory 4: empties and syncs standby.signal, and removes postmaster.pid
-            DetachedProgram 1: a lock
             DirectoryRegisters 4: a draft, which DurableFiles renames
             Disk 7: directory trees, which are synced as a whole
             DiskReserve 6: the part of DurableFiles for full disks
@@ -55,6 +54,7 @@ final class HouseRulesTest {
             LocalServer 3: temporary files
             PeriodFile 1: a modification time that may be lost
             PermitFile 2: valid only until the next boot
+            ProcessLock 1: a lock
             ProcessPriority 1: a file in /proc
             ProgramShell 1: the output of a program
             RestartMark 1: a file in /run

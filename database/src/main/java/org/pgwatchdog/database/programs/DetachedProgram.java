@@ -3,13 +3,9 @@ package org.pgwatchdog.database.programs;
 import java.io.IOException;
 import java.io.StringReader;
 import java.io.StringWriter;
-import java.nio.channels.FileChannel;
-import java.nio.channels.OverlappingFileLockException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
-import java.nio.file.LinkOption;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -53,7 +49,7 @@ public final class DetachedProgram {
 
     private final DataDirectory data;
     private final Path file;
-    private @Nullable FileChannel lock;
+    private @Nullable ProcessLock lock;
     private volatile boolean detached;
 
     /// The names are stored in the record.
@@ -300,17 +296,7 @@ public final class DetachedProgram {
         } catch (FileAlreadyExistsException _) {
             // Another process has just created it.
         }
-        FileChannel channel =
-                FileChannel.open(path, StandardOpenOption.WRITE, LinkOption.NOFOLLOW_LINKS);
-        try {
-            lock = channel.tryLock() == null ? null : channel;
-        } catch (OverlappingFileLockException _) {
-            // Another object of this process holds it.
-        } finally {
-            if (lock == null) {
-                channel.close();
-            }
-        }
+        lock = ProcessLock.tryAcquire(path).orElse(null);
         return lock != null;
     }
 
