@@ -32,7 +32,7 @@ final class InterfaceRules {
         }
         boolean reachable =
                 table.addresses().stream()
-                        .filter(local -> !table.nameOf(local.index()).startsWith("lo"))
+                        .filter(local -> !table.isLoopback(local.index()))
                         .anyMatch(local -> isOwn(local.address()));
         return reachable ? InterfaceCondition.USABLE : InterfaceCondition.NO_ADDRESS;
     }

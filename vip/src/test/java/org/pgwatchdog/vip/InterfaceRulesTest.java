@@ -51,6 +51,15 @@ class InterfaceRulesTest {
     }
 
     @Test
+    void anInterfaceIsNoLoopbackBecauseOfItsName() {
+        var onboard = new Link(2, "lom1", CARRIES, "020000000001");
+
+        assertThat(rules("any").condition(table(List.of(LO, onboard), OWN)))
+                .isEqualTo(InterfaceCondition.USABLE);
+        assertThat(table(List.of(LO, onboard), OWN).onLink(VIP)).isTrue();
+    }
+
+    @Test
     void anAddressOfOnesOwnOutsideLoopbackIsNeeded() {
         List<Link> links = List.of(LO, ETH0);
 

@@ -38,10 +38,15 @@ public record InterfaceTable(List<Link> links, List<LocalAddress> addresses) {
         return !holding(address).isEmpty();
     }
 
+    /// Whether the interface with this number is the loopback interface.
+    public boolean isLoopback(int index) {
+        return links.stream().anyMatch(link -> link.index() == index && link.loopback());
+    }
+
     /// Whether the address lies in a network that this host is attached to, except loopback.
     public boolean onLink(InetAddress address) {
         return addresses.stream()
-                .filter(local -> !nameOf(local.index()).startsWith("lo"))
+                .filter(local -> !isLoopback(local.index()))
                 .anyMatch(local -> local.covers(address));
     }
 }

@@ -44,9 +44,9 @@ public record Link(int index, String name, int flags, String hardware, List<Stri
         return (flags & IFF_RUNNING) != 0 && (flags & IFF_LOWER_UP) != 0;
     }
 
-    /// Whether natives ignore it when they look for a usable network.
+    /// Whether it is the loopback interface. The built-in watchdog takes every name that begins with "lo" for one.
     public boolean loopback() {
-        return name.startsWith("lo");
+        return name.equals("lo") || (flags & IFF_LOOPBACK) != 0;
     }
 
     /// Whether neighbours learn where an address is by ARP or neighbour discovery.
