@@ -56,7 +56,7 @@ public final class ConfConversion {
             Path file, OptionalInt given, Optional<OldRelease> from) {
         PgpoolConf conf = PgpoolConf.read(List.of(file));
         ConfProblems problems = new ConfProblems();
-        problems.addAll(conf.problems());
+        conf.reportTo(problems, new ConfProblems());
         if (!problems.isEmpty()) {
             return new ConversionResult.Refused(problems.list());
         }

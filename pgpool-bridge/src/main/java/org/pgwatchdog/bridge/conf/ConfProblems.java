@@ -29,6 +29,12 @@ final class ConfProblems {
         }
     }
 
+    /// Also takes over the number of problems that the other collection has dropped.
+    void addAll(ConfProblems other) {
+        addAll(other.found);
+        dropped += other.dropped;
+    }
+
     /// Sorts the problems by file and line; missing parameters come last.
     void sort(List<Path> files) {
         found.sort(

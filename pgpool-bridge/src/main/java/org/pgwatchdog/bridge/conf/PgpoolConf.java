@@ -23,8 +23,8 @@ public final class PgpoolConf {
     private final List<Path> files;
     private final Map<String, ConfEntry> winners;
     private final List<ConfEntry> entries;
-    private final List<ConfProblem> problems;
-    private final List<ConfProblem> warnings;
+    private final ConfProblems problems;
+    private final ConfProblems warnings;
     private final Set<String> malformedKeys;
     private final boolean incomplete;
 
@@ -32,14 +32,20 @@ public final class PgpoolConf {
         this.directory = directory;
         this.files = List.copyOf(reading.files);
         this.entries = List.copyOf(reading.entries);
-        this.problems = reading.problems.list();
-        this.warnings = reading.warnings.list();
+        this.problems = reading.problems;
+        this.warnings = reading.warnings;
         this.malformedKeys = reading.malformedKeys;
         this.incomplete = reading.incomplete;
         this.winners = new LinkedHashMap<>();
         for (ConfEntry entry : entries) {
             winners.put(entry.key(), entry);
         }
+    }
+
+    /// Adds the problems and the warnings, with the numbers of those that are not shown.
+    void reportTo(ConfProblems allProblems, ConfProblems allWarnings) {
+        allProblems.addAll(problems);
+        allWarnings.addAll(warnings);
     }
 
     /// Reads `files` one after the other.
@@ -109,7 +115,7 @@ public final class PgpoolConf {
 
     /// The errors of reading, in the order of files and lines.
     public List<ConfProblem> problems() {
-        return problems;
+        return problems.list();
     }
 
     /// The first word of each line with a syntax error, in lower case.
@@ -124,7 +130,7 @@ public final class PgpoolConf {
 
     /// Lines that pgwatchdog accepts, but pgpool may not.
     List<ConfProblem> warnings() {
-        return warnings;
+        return warnings.list();
     }
 
     /// The state of one [#read].

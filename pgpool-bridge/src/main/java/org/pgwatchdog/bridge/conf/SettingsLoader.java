@@ -18,8 +18,7 @@ final class SettingsLoader {
             // Whatever else is missing follows from that.
             return new SettingsResult.Invalid(conf.problems());
         }
-        problems.addAll(conf.problems());
-        warnings.addAll(conf.warnings());
+        conf.reportTo(problems, warnings);
         boolean legacy = LegacyParameters.isMeant(conf);
         WrittenValues written = new WrittenValues(conf, legacy, problems, warnings).judge();
         boolean hasNodeId = new GenerationSection(written.values(0)).hasNodeId();

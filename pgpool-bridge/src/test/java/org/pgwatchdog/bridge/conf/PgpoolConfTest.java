@@ -8,6 +8,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.OptionalInt;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -206,6 +207,9 @@ class PgpoolConfTest {
         assertThat(conf.problems()).hasSize(ConfLimits.PROBLEMS_MAX + 1);
         assertThat(conf.problems().getLast().toString())
                 .isEqualTo("99800 more problems are not shown");
+        assertThat(WatchdogSettings.load(List.of(file()), OptionalInt.of(0)))
+                .asString()
+                .containsPattern("998[0-9]{2} more problems are not shown");
     }
 
     @Test
