@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Gatherers;
 import java.util.stream.Stream;
 import org.pgwatchdog.replication.hba.HbaRule;
@@ -61,6 +62,29 @@ public final class RuleConversion {
     /// What changes for the clients of the other rules.
     public List<String> notes() {
         return List.copyOf(notes);
+    }
+
+    /// A warning about the remote users whom Pgpool-II will refuse, because PostgreSQL demands SCRAM from it.
+    public Optional<String> lockedOutUsers() {
+        List<String> users =
+                server.md5Users().stream()
+                        .filter(user ->
+                                remoteRules()
+                                        .anyMatch(rule -> Login.matchUser(rule, user) != Match.NO))
+                        .toList();
+        String more =
+                users.size() > NAMES_PER_LINE
+                        ? " and " + (users.size() - NAMES_PER_LINE) + " more"
+                        : "";
+        return Optional.of(
+                        "these users cannot log in through the virtual IP, because their passwords are stored as MD5: "
+                                + users.stream()
+                                        .limit(NAMES_PER_LINE)
+                                        .map(HbaRule::shown)
+                                        .collect(Collectors.joining(", "))
+                                + more
+                                + ". Before their applications move, set password_encryption = 'scram-sha-256', and set each password again")
+                .filter(_ -> !users.isEmpty());
     }
 
     /// A rule by which PostgreSQL asks Pgpool-II for no password, although another rule demands one from remote clients. Pgpool-II

@@ -17,8 +17,13 @@ import org.pgwatchdog.replication.hba.HbaView;
 /// @param hasTls whether `ssl` is on
 /// @param superusers those that can log in, except the roles of pgwatchdog
 /// @param hasContent whether it has databases, tables or ordinary users of its own
+/// @param md5Users the users whose password is stored as an MD5 hash
 public record ServerAccess(
-        List<HbaRule> rules, boolean hasTls, List<String> superusers, boolean hasContent) {
+        List<HbaRule> rules,
+        boolean hasTls,
+        List<String> superusers,
+        boolean hasContent,
+        List<String> md5Users) {
     /// Names are sent in hexadecimal, because they can contain any character.
     private static final String FACTS =
             """
@@ -28,6 +33,8 @@ public record ServerAccess(
             UNION ALL SELECT 'error', place || ': ' || error FROM %s
             UNION ALL (SELECT 'superuser', encode(convert_to(rolname, getdatabaseencoding()), 'hex') FROM pg_roles
               WHERE rolsuper AND rolcanlogin AND rolname !~ '^pgwatchdog($|_check_)' ORDER BY rolname)
+            UNION ALL (SELECT 'md5', encode(convert_to(rolname, getdatabaseencoding()), 'hex') FROM pg_authid
+                       WHERE rolcanlogin AND rolpassword LIKE 'md5%%' ORDER BY rolname)
             UNION ALL SELECT 'content', 'on' WHERE EXISTS (SELECT FROM pg_stat_user_tables)
               OR EXISTS (SELECT FROM pg_database WHERE datname NOT IN ('postgres', 'template0', 'template1'))
               OR EXISTS (SELECT FROM pg_roles WHERE rolcanlogin AND NOT rolsuper AND rolname !~ '^pgwatchdog($|_check_)');
@@ -54,12 +61,15 @@ public record ServerAccess(
         return new ServerAccess(
                 rules,
                 values(rows, "tls").contains("on"),
-                values(rows, "superuser").stream()
-                        .map(hex ->
-                                new String(
-                                        HexFormat.of().parseHex(hex), StandardCharsets.ISO_8859_1))
-                        .toList(),
-                values(rows, "content").contains("on"));
+                names(rows, "superuser"),
+                values(rows, "content").contains("on"),
+                names(rows, "md5"));
+    }
+
+    private static List<String> names(List<List<String>> rows, String key) {
+        return values(rows, key).stream()
+                .map(hex -> new String(HexFormat.of().parseHex(hex), StandardCharsets.ISO_8859_1))
+                .toList();
     }
 
     private static List<String> values(List<List<String>> rows, String key) {

@@ -44,6 +44,7 @@ record CarriedRules(String text, SetupReport notes) {
         }
         SetupReport notes = new SetupReport();
         conversion.notes().forEach(notes::note);
+        conversion.lockedOutUsers().ifPresent(notes::warn);
         for (String rule : conversion.unsupported()) {
             notes.warn(rule + ". Pgpool-II may refuse clients that PostgreSQL admits");
         }

@@ -151,6 +151,16 @@ class RuleConversionTest {
         }
     }
 
+    @Test
+    void remoteUsersWithAnMd5PasswordAreNamed() throws IOException {
+        assertThat(
+                        convert("host app billing,clerk 10.0.0.0/8 md5\nlocal all all md5\n")
+                                .lockedOutUsers()
+                                .orElseThrow())
+                .contains("MD5: billing.");
+        assertThat(convert("host app clerk 10.0.0.0/8 md5\n").lockedOutUsers()).isEmpty();
+    }
+
     private static RuleConversion convert(String rules) throws IOException {
         return new RuleConversion(server(rules, true));
     }
@@ -160,7 +170,8 @@ class RuleConversionTest {
                 HbaFile.parse(Dialect.POSTGRESQL, Path.of("hba"), text).rulesOrThrow(),
                 hasTls,
                 List.of("postgres"),
-                true);
+                true,
+                List.of("billing", "local_only"));
     }
 
     static List<HbaRule> rules(String text) throws IOException {
