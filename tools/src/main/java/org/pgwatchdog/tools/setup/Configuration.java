@@ -9,6 +9,9 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.pgwatchdog.bridge.conf.BridgeSettings.Commands;
 import org.pgwatchdog.bridge.conf.ConfConversion;
 import org.pgwatchdog.bridge.conf.ConfLimits;
@@ -17,6 +20,7 @@ import org.pgwatchdog.bridge.conf.ConversionResult;
 import org.pgwatchdog.bridge.conf.NodeKey;
 import org.pgwatchdog.bridge.conf.OldRelease;
 import org.pgwatchdog.bridge.conf.PgpoolConf;
+import org.pgwatchdog.daemon.hosts.HostList;
 import org.pgwatchdog.daemon.members.MemberLines;
 import org.pgwatchdog.daemon.wiring.PoolProgram;
 
@@ -273,5 +277,12 @@ record Configuration(
             hosts.addFirst(text(NodeKey.HOST.own()).orElse("localhost"));
         }
         return hosts;
+    }
+
+    Set<Integer> backendPorts() {
+        return IntStream.range(0, nodes().size())
+                .mapToObj(id -> text("backend_port" + id).flatMap(HostList::number))
+                .flatMap(Optional::stream)
+                .collect(Collectors.toSet());
     }
 }

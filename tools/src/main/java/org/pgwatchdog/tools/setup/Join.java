@@ -2,6 +2,7 @@ package org.pgwatchdog.tools.setup;
 
 import java.io.IOException;
 import java.util.Optional;
+import java.util.Set;
 import org.pgwatchdog.replication.membership.Member;
 
 /// The facts about this host that decide how it joins a cluster which can store its members.
@@ -39,7 +40,10 @@ record Join(
         } else {
             sponsor.requirePorts(
                     conf.text("port").orElse("9999"),
-                    PostgresScan.onlyRunning(request.root()).port());
+                    PostgresScan.onlyRunning(
+                                    request.root(),
+                                    Set.of(sponsor.cluster().members().all().getLast().port()))
+                            .port());
         }
         return sponsor.expect(name(), request.site());
     }

@@ -5,6 +5,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.pgwatchdog.bridge.conf.PgpoolConf;
 import org.pgwatchdog.daemon.failover.DerivedLogins;
@@ -30,6 +31,7 @@ final class PoolAccess {
     private final Configuration conf;
     private final SetupRequest request;
     private final RoleLines roles;
+    private final Set<Integer> backendPorts;
     private final Map<String, String> forPool;
     private final List<String> nodes;
     private final Path file;
@@ -43,7 +45,9 @@ final class PoolAccess {
             SetupRequest request,
             RoleLines roles,
             Map<String, String> forPool,
-            List<String> nodes) {
+            List<String> nodes,
+            Set<Integer> backendPorts) {
+        this.backendPorts = backendPorts;
         this.conf = conf;
         this.request = request;
         this.roles = roles;
@@ -185,7 +189,8 @@ final class PoolAccess {
     /// This host may have been set up before the primary's, and then has the rules of a new cluster.
     private void correctStandby(String primary) throws SetupRefusal, IOException {
         try {
-            if (request.isForThisHost() && PostgresScan.running(request.root()).size() == 1) {
+            if (request.isForThisHost()
+                    && PostgresScan.candidates(request.root(), backendPorts).size() == 1) {
                 sharedBy(primary, false).ifPresent(shared -> planned = shared);
             }
         } catch (SessionException failed) {
@@ -203,7 +208,7 @@ final class PoolAccess {
         return logins.isPresent()
                 ? SharedFiles.readRules(
                         primary,
-                        PostgresScan.onlyRunning(request.root()).port(),
+                        PostgresScan.onlyRunning(request.root(), backendPorts).port(),
                         logins.get(),
                         waits)
                 : Optional.empty();
@@ -272,7 +277,7 @@ final class PoolAccess {
 
     /// The server names its pg_hba.conf, so that file is read as the server's owner.
     private ServerAccess server() throws SetupRefusal, IOException {
-        Path data = PostgresScan.onlyRunning(request.root()).data();
+        Path data = PostgresScan.onlyRunning(request.root(), backendPorts).data();
         try {
             return Delegates.asOwnerOf(data, () -> ServerAccess.of(new LocalServer(0, data, data)));
         } catch (IOException e) {

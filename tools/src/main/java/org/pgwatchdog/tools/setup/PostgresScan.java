@@ -31,9 +31,9 @@ final class PostgresScan {
 
     private PostgresScan() {}
 
-    /// The server of a host that must have exactly one.
-    static Server onlyRunning(Path root) throws SetupRefusal, IOException {
-        List<Server> running = running(root);
+    /// The server of the cluster, which must be the only result of [#candidates].
+    static Server onlyRunning(Path root, Set<Integer> ports) throws SetupRefusal, IOException {
+        List<Server> running = candidates(root, ports);
         if (running.isEmpty()) {
             refuseServerWithoutUnit(root);
         }
@@ -43,6 +43,16 @@ final class PostgresScan {
                             + running.size());
         }
         return running.getFirst();
+    }
+
+    /// The running servers that can belong to the cluster.
+    ///
+    /// @param ports those of the cluster's backends; empty if they are not known yet
+    static List<Server> candidates(Path root, Set<Integer> ports) throws IOException {
+        List<Server> all = running(root);
+        List<Server> matching =
+                all.stream().filter(server -> ports.contains(server.port())).toList();
+        return matching.isEmpty() ? all : matching;
     }
 
     /// Explains why [#running] has found nothing, if a server is running nevertheless.

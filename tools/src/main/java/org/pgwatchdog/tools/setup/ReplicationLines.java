@@ -6,6 +6,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import org.pgwatchdog.bridge.conf.FailoverLimitSettings;
 import org.pgwatchdog.bridge.conf.PgpoolConf;
 import org.pgwatchdog.bridge.conf.SynchronousSetting;
@@ -20,11 +21,18 @@ final class ReplicationLines {
     private final Host host;
     private final SetupRequest request;
     private final RoleLines roles;
+    private final Set<Integer> backendPorts;
     private final Map<String, String> forPool = new LinkedHashMap<>();
     private final ClientDefaults clients;
 
-    ReplicationLines(Configuration conf, Host host, SetupRequest request, RoleLines roles) {
+    ReplicationLines(
+            Configuration conf,
+            Host host,
+            SetupRequest request,
+            RoleLines roles,
+            Set<Integer> backendPorts) {
         this.roles = roles;
+        this.backendPorts = backendPorts;
         this.conf = conf;
         this.host = host;
         this.request = request;
@@ -99,7 +107,7 @@ final class ReplicationLines {
     }
 
     private void newCluster(OwnFile own, List<String> nodes) throws SetupRefusal, IOException {
-        List<PostgresScan.Server> found = PostgresScan.running(request.root());
+        List<PostgresScan.Server> found = PostgresScan.candidates(request.root(), backendPorts);
         if (found.isEmpty()) {
             PostgresScan.refuseServerWithoutUnit(request.root());
         }

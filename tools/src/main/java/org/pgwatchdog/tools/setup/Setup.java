@@ -190,19 +190,22 @@ public final class Setup {
         conf.converted().ifPresent(this::convert);
         lines.commands();
         new WitnessLines(conf, request, notes).addTo(own);
-        ReplicationLines replication = new ReplicationLines(conf, host, request, roles);
+        ReplicationLines replication =
+                new ReplicationLines(conf, host, request, roles, backendPorts());
         replication.addTo(own, nodes, notes);
         if (replication.isNew()) {
             requireTls(own);
             newRole = roleOf(nodes.get(node.id()));
         }
-        Map<String, String> forPool = new LinkedHashMap<>(replication.forPool());
-        admission.ifPresent(given -> given.addBackends(forPool));
-        if (NodeListChange.appliesTo(conf, request)) {
-            forPool.putAll(NodeListChange.backendLines(conf, request));
-        }
+        Map<String, String> forPool = poolLines(replication);
         PoolAccess rules =
-                new PoolAccess(conf, request, roles, forPool, Configuration.withoutGaps(nodes));
+                new PoolAccess(
+                        conf,
+                        request,
+                        roles,
+                        forPool,
+                        Configuration.withoutGaps(nodes),
+                        backendPorts());
         if (mayLogIn) {
             rules.choose(replication.isNew(), isPrimary(nodes.get(node.id())));
         }
@@ -385,7 +388,7 @@ public final class Setup {
 
     /// An earlier release has stored only the primary address.
     private Setup standbyOf(String primary) throws SetupRefusal, IOException {
-        int port = PostgresScan.onlyRunning(request.root()).port();
+        int port = PostgresScan.onlyRunning(request.root(), backendPorts()).port();
         DerivedLogins logins = roles.logins().orElseThrow();
         try {
             Optional<String> stored = SharedFiles.readParameters(primary, port, logins);
@@ -420,7 +423,7 @@ public final class Setup {
     /// All hosts of a cluster that `setup` has created use the same port for PostgreSQL.
     private ClusterSurvey survey(List<String> nodes, OwnNode node)
             throws SetupRefusal, IOException {
-        int port = PostgresScan.onlyRunning(request.root()).port();
+        int port = PostgresScan.onlyRunning(request.root(), backendPorts()).port();
         List<String> others = new ArrayList<>(nodes);
         others.remove(node.id());
         others.removeIf(String::isEmpty);
@@ -430,6 +433,23 @@ public final class Setup {
                                 ? ClusterSurvey.onceAdmitted(others, port, logins)
                                 : ClusterSurvey.of(others, port, logins))
                 .orElse(new ClusterSurvey(List.of()));
+    }
+
+    private Map<String, String> poolLines(ReplicationLines replication) throws SetupRefusal {
+        Map<String, String> forPool = new LinkedHashMap<>(replication.forPool());
+        admission.ifPresent(given -> given.addBackends(forPool));
+        if (NodeListChange.appliesTo(conf, request)) {
+            forPool.putAll(NodeListChange.backendLines(conf, request));
+        }
+        return forPool;
+    }
+
+    /// Empty for a new cluster, whose pgpool.conf may have the ports of a sample.
+    private Set<Integer> backendPorts() {
+        if (admission.isPresent()) {
+            return Set.of(admission.get().own().port());
+        }
+        return conf.managesReplication() ? conf.backendPorts() : Set.of();
     }
 
     private boolean isPrimary(String name) {
@@ -871,7 +891,7 @@ public final class Setup {
     }
 
     private String user() {
-        return pool.map(Pool::user).orElse(ServiceUser.PACKAGED.name());
+        return serviceUser(pool).name();
     }
 
     private static String shown(Pool pool) {
