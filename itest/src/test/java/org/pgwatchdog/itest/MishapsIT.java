@@ -217,6 +217,33 @@ class MishapsIT {
 
     @Test
     @Order(7)
+    void setupIgnoresAnUnrelatedServer() {
+        cluster.sh(
+                HOST,
+                "pg_createcluster 15 archive -- --no-sync; systemctl daemon-reload; systemctl start postgresql@15-archive");
+
+        assertThat(cluster.sh(HOST, "pgwatchdog setup --update-access --dry-run 2>&1"))
+                .doesNotContain("15/archive");
+        cluster.sh(HOST, "pg_dropcluster --stop 15 archive");
+    }
+
+    @Test
+    @Order(8)
+    void aStartThatFailsBeforePostgresCanLogIsExplained() {
+        String log = "/var/log/postgresql/postgresql-15-main.log";
+        cluster.sh(
+                HOST,
+                "mv %1$s %1$s.1; install -m 640 /dev/null %1$s; systemctl stop postgresql@15-main"
+                        .formatted(log));
+
+        awaitOutput("pgwatchdog status --json || :", "(?s).*main.log: Permission denied.*");
+
+        cluster.sh(HOST, "chown postgres " + log);
+        cluster.awaitCluster(0);
+    }
+
+    @Test
+    @Order(9)
     void anEmptiedSocketDirectoryIsNotTakenForStoppedServices() {
         cluster.sh(HOST, "find /run/postgresql -mindepth 1 -delete");
 
