@@ -25,6 +25,7 @@ final class PoolChanges {
     private static final String SEARCH = "search_primary_node_timeout";
     private static final String ON_SHUTDOWN = "failover_on_backend_shutdown";
 
+    private static final String FALSE_PRIMARY = "detach_false_primary";
     private static final String IN_TURNS = "serialize_accept";
     private static final String LIFE = "child_life_time";
     private static final String LISTEN = "listen_addresses";
@@ -54,6 +55,12 @@ final class PoolChanges {
         }
         if (!value("use_watchdog").map(PgpoolConf::isOff).orElse(true)) {
             edit.set("use_watchdog", "off");
+        }
+        if (mode != BridgeSettings.Mode.OFF
+                && !value(FALSE_PRIMARY).map(PgpoolConf::isOff).orElse(true)) {
+            // Without its watchdog, each Pgpool-II would judge alone, and detach the successor in a
+            // switchover.
+            edit.set(FALSE_PRIMARY, "off");
         }
         if (mode == BridgeSettings.Mode.MANAGED) {
             edit.set("health_check_period", "0");

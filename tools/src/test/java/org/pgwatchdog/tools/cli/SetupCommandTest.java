@@ -95,6 +95,15 @@ class SetupCommandTest {
         assertThat(out.toString() + err).doesNotContain("hunter2");
     }
 
+    @Test
+    void pgpoolNoLongerJudgesPrimariesAlone() throws IOException {
+        Files.writeString(pool, WATCHDOG + "detach_false_primary = on\n");
+
+        assertThat(execute("--edit-pgpool")).as("%s", err).isZero();
+
+        assertThat(Files.readString(pool)).contains("\ndetach_false_primary = off\n");
+    }
+
     @ParameterizedTest
     @CsvSource({"chichiriboshi,on,true", "tamahomeboshi,on,false", "chichiriboshi,off,false"})
     void aNativeOf42KeepsItsDefaults(String release, String useWatchdog, boolean kept)

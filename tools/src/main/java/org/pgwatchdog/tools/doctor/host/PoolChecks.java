@@ -106,7 +106,20 @@ final class PoolChecks {
                                 entry.source()
                                         + ": use_watchdog = on: the local Pgpool-II would run its built-in watchdog on this node's wd_port",
                                 "set use_watchdog = off in Pgpool-II's configuration file, then restart Pgpool-II"))
+                .or(this::judgesAlone)
                 .orElseGet(() -> ok("use_watchdog is off for the local Pgpool-II"));
+    }
+
+    private Optional<CheckFinding> judgesAlone() {
+        return poolEntry("detach_false_primary")
+                .filter(entry ->
+                        !PgpoolConf.isOff(entry.value())
+                                && settings.bridge().mode() != BridgeSettings.Mode.OFF)
+                .map(entry ->
+                        warn(
+                                entry.source()
+                                        + ": detach_false_primary = on: without its built-in watchdog, Pgpool-II can detach the new primary during a switchover",
+                                "set detach_false_primary = off in Pgpool-II's configuration file, and reload Pgpool-II; the leader detaches a second primary anyway"));
     }
 
     CheckFinding pcp() {

@@ -76,6 +76,8 @@ class PoolChecksTest {
         assertThat(checks("use_watchdog = off\n", "use_watchdog = on\n", 9999).ownWatchdog())
                 .extracting(CheckFinding::result)
                 .isEqualTo(Result.OK);
+        assertThat(checks("detach_false_primary = on\n", "", 9999).ownWatchdog().text())
+                .contains("can detach the new primary");
         CheckFinding conflict = checks("use_watchdog = on\n", "", 9999).ownWatchdog();
         assertThat(conflict.result()).isEqualTo(Result.FAIL);
         assertThat(conflict.text()).contains("pgpool.conf:6: use_watchdog = on");
