@@ -148,6 +148,11 @@ final class StandbySupervisor implements AutoCloseable {
                     backend,
                     "replication_rebuild_command is not set on host " + database.member().host());
         }
+        if (databases.plan().members().size() == 1) {
+            return Reply.failed(
+                    backend,
+                    "the cluster has no other server that this one could follow; restore a backup as in \"Point-in-time recovery\" in docs/operate/backup.md");
+        }
         requested = request;
         order(Upkeep.Order.COPY);
         return complete(Reply.of(database.report()));

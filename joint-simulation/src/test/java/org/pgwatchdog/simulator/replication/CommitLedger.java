@@ -34,6 +34,11 @@ final class CommitLedger {
     /// The servers whose data an operator has given up, and that have not been replaced yet.
     private final Set<Integer> givenUp = new HashSet<>();
 
+    /// Whether an operator has forced a quorum with the statement that a backup will be restored, and whether a command has advised that.
+    boolean backupAnnounced;
+
+    boolean backupAdvised;
+
     private static final class Commit {
         final int index;
         final Branch branch;

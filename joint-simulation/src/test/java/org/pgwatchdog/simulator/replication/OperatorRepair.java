@@ -23,6 +23,10 @@ record OperatorRepair(MemberRun members) {
 
     void run() {
         for (int round = 0; !becomesWell(); round++) {
+            if (world().ledger.backupAnnounced && world().ledger.backupAdvised) {
+                world().log("the operator restores a backup, which is not simulated");
+                return;
+            }
             if (round == ROUNDS) {
                 throw new Checker.Complaint(STUCK, problem().orElse("it is not stable"));
             }
@@ -69,9 +73,18 @@ record OperatorRepair(MemberRun members) {
                 .map(SimOperator::daemon)
                 .filter(one ->
                         one.host.id != primary.id
+                                && isInClusterOf(primary, one.host)
                                 && !world().databases.get(one.host.id).streamsFrom(primary.id))
                 .map(one -> "backend " + one.host.id + " does not follow: " + one.trouble)
                 .findFirst();
+    }
+
+    /// A former member keeps waiting if all hosts that it knows have stopped, because nobody can tell it. It must only have no leader.
+    private static boolean isInClusterOf(SimPostgres primary, SimHost host) {
+        Members serving = primary.host.members;
+        return !serving.isStored()
+                || host.view().inTouch()
+                || (serving.has(host.id) && !serving.conflictsWith(host.members));
     }
 
     private List<SimOperator> operators() {

@@ -48,6 +48,7 @@ record SimOperator(MemberRun members, SimDaemon daemon) {
                 "force " + kept + " " + overridden,
                 node -> {
                     var _ = node.checkForce(kept, overridden);
+                    world().ledger.backupAnnounced |= overridden.contains(Objection.NO_DATABASE);
                     node.force(kept, overridden);
                 });
     }
@@ -122,6 +123,8 @@ record SimOperator(MemberRun members, SimDaemon daemon) {
                 _ -> {
                     Reply reply = daemon.replication.carryOut(order);
                     if (!reply.succeeded()) {
+                        world().ledger.backupAdvised |=
+                                reply.failure().cause().contains("restore a backup");
                         throw new StepFailure(reply.failure());
                     }
                 });
