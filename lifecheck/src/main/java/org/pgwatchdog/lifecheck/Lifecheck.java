@@ -34,8 +34,7 @@ import org.slf4j.LoggerFactory;
 /// the same thread; the other methods are thread-safe.
 ///
 /// Threads: `lifecheck` runs the detectors and calls the listener, `lifecheck-heartbeat` sends and receives datagrams,
-/// and the threads `lifecheck-probe-N` run everything that blocks. Changed settings need a new life check;
-/// close the old one first.
+/// and the threads `lifecheck-probe-N` run everything that blocks. Only [#use] and [#changePeers] change its settings.
 public final class Lifecheck implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Lifecheck.class);
 
@@ -174,6 +173,11 @@ public final class Lifecheck implements AutoCloseable {
         watch.received(peer, sendMicros, receivedAt);
         suspicions.received(peer, receivedAt);
         watch.lastHeard(peer).ifPresent(at -> lastHeard.put(peer, at));
+    }
+
+    /// Applies a new login for the query method, and a new command for the trusted servers.
+    public void use(QuerySettings query, TrustedServerSettings trusted) {
+        loop.deliver(() -> watches.forEach(watch -> watch.use(query, trusted)));
     }
 
     /// Begins or ends a phase of online recovery, in which heartbeats are received but nodes are not judged.

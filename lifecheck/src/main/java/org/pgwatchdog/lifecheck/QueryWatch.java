@@ -64,6 +64,11 @@ final class QueryWatch implements Watch {
     }
 
     @Override
+    public void use(QuerySettings query, TrustedServerSettings trusted) {
+        probe.use(query);
+    }
+
+    @Override
     public void add(NodeAddress node) {
         nodes.add(node);
         detector.add(node.id());

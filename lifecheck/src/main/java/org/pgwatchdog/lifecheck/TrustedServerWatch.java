@@ -19,7 +19,7 @@ final class TrustedServerWatch implements Watch {
 
     private final Duration interval;
     private final TrustedServerSettings settings;
-    private final PingProbe probe;
+    private volatile PingProbe probe;
     private final TrustedServers detector;
     private final Verdicts verdicts;
     private final ProbeExecutor probeExecutor;
@@ -38,6 +38,11 @@ final class TrustedServerWatch implements Watch {
         this.verdicts = verdicts;
         this.probeExecutor = probeExecutor;
         this.nextRound = now.plus(interval);
+    }
+
+    @Override
+    public void use(QuerySettings query, TrustedServerSettings trusted) {
+        probe = new PingProbe(trusted);
     }
 
     @Override

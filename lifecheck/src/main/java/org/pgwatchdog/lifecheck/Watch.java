@@ -11,6 +11,9 @@ interface Watch extends AutoCloseable {
 
     void run(MonotonicTime now);
 
+    /// Takes over the settings that a reload can change.
+    default void use(QuerySettings query, TrustedServerSettings trusted) {}
+
     /// Adds a peer.
     default void add(NodeAddress node) {}
 

@@ -18,6 +18,7 @@ import org.pgwatchdog.core.model.NodeAddress;
 import org.pgwatchdog.lifecheck.HeartbeatDestination;
 import org.pgwatchdog.lifecheck.HeartbeatDialect;
 import org.pgwatchdog.lifecheck.HeartbeatSettings;
+import org.pgwatchdog.lifecheck.Lifecheck;
 import org.pgwatchdog.lifecheck.LifecheckLimits;
 import org.pgwatchdog.lifecheck.LifecheckMethod;
 import org.pgwatchdog.lifecheck.LifecheckSettings;
@@ -44,6 +45,11 @@ public final class LifecheckWiring {
                 all.bridge().pcpUser().isEmpty()
                         ? localOf(all)
                         : identifiedLocalOf(all).askedBy(() -> isMute(all.bridge(), options)));
+    }
+
+    /// Applies a reloaded configuration.
+    public static void reload(Lifecheck lifecheck, WatchdogSettings next, RunOptions options) {
+        lifecheck.use(queryOf(next.lifecheck(), options.keyFile()), trustedOf(next.lifecheck()));
     }
 
     private static boolean isMute(BridgeSettings bridge, RunOptions options) {

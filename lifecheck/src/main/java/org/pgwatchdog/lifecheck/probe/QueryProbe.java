@@ -28,9 +28,11 @@ public final class QueryProbe implements AutoCloseable {
     private static final Set<String> ERRORS_OF_DEFAULTS =
             Set.of("0A000", "57014", "55P03", "25P04");
 
-    private final QuerySettings settings;
+    private volatile QuerySettings settings;
     private final Duration limit;
-    private final Map<NodeId, LoginLine> lines = new ConcurrentHashMap<>();
+    private final Map<NodeId, Line> lines = new ConcurrentHashMap<>();
+
+    private record Line(QuerySettings settings, LoginLine login) {}
 
     /// @param limit the time limit for connecting with login, and again for the query; at least 250 ms
     public QueryProbe(QuerySettings settings, Duration limit) {
@@ -38,12 +40,16 @@ public final class QueryProbe implements AutoCloseable {
         this.limit = limit;
     }
 
+    /// Uses these settings from the next query on. Returns at once.
+    public void use(QuerySettings next) {
+        settings = next;
+    }
+
     /// Sends the query. Any answer except an error is a success. If pgpool refuses `wd_lifecheck_user` or has no free
     /// process, that proves nothing about its health. If it has no backends, it counts as failed. If it relays one of
     /// [#ERRORS_OF_DEFAULTS], it works.
     public ProbeOutcome ask(NodeAddress node) {
-        LoginLine line = lines.computeIfAbsent(node.id(), _ -> lineTo(node));
-        try (PgSession session = line.open()) {
+        try (PgSession session = currentLine(node).open()) {
             session.ask(settings.query(), limit);
             return new ProbeOutcome.Answered();
         } catch (SessionException e) {
@@ -58,21 +64,34 @@ public final class QueryProbe implements AutoCloseable {
         }
     }
 
-    private LoginLine lineTo(NodeAddress node) {
+    private LoginLine currentLine(NodeAddress node) {
+        QuerySettings now = settings;
+        Line line = lines.get(node.id());
+        if (line == null || !line.settings().equals(now)) {
+            if (line != null) {
+                line.login().close();
+            }
+            line = new Line(now, lineTo(node, now));
+            lines.put(node.id(), line);
+        }
+        return line.login();
+    }
+
+    private LoginLine lineTo(NodeAddress node, QuerySettings login) {
         LoginTarget target =
                 new LoginTarget(
                         node.host(),
                         node.pgpoolPort(),
-                        settings.database(),
-                        settings.user(),
-                        settings.password(),
+                        login.database(),
+                        login.user(),
+                        login.password(),
                         APPLICATION_NAME);
         return new LoginLine("lifecheck-query-" + node.id(), target, LoginTarget.Limits.of(limit));
     }
 
     @Override
     public void close() {
-        lines.values().forEach(LoginLine::close);
+        lines.values().forEach(line -> line.login().close());
         lines.clear();
     }
 }

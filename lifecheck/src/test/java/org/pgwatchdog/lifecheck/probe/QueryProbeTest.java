@@ -66,6 +66,18 @@ class QueryProbeTest {
     }
 
     @Test
+    void aNewLoginAppliesToTheNextQuery() {
+        try (QueryProbe probe =
+                new QueryProbe(settings("scrambled", PoolPassword.NONE, "SELECT 1"), LIMIT)) {
+            assertThat(probe.ask(node(server.port())).answered()).isFalse();
+
+            probe.use(settings("trusting", PoolPassword.NONE, "SELECT 1"));
+
+            assertThat(probe.ask(node(server.port())).answered()).isTrue();
+        }
+    }
+
+    @Test
     void passwordOfTheFileIsUsed() throws IOException {
         Path file = Files.writeString(directory.resolve("pool_passwd"), "scrambled:TEXTs3cret\n");
         PoolPassword password = new PoolPassword("", "", Optional.of(file), Optional.empty());
