@@ -66,6 +66,7 @@ import org.pgwatchdog.daemon.status.NoticeLog;
 import org.pgwatchdog.daemon.status.ProcessCounters;
 import org.pgwatchdog.daemon.status.SiteView;
 import org.pgwatchdog.daemon.status.StatusDocument;
+import org.pgwatchdog.daemon.wiring.LifecheckWiring;
 import org.pgwatchdog.daemon.wiring.OwnAddress;
 import org.pgwatchdog.daemon.wiring.RunOptions;
 import org.pgwatchdog.daemon.wiring.StartupFailure;
@@ -101,7 +102,7 @@ public final class Daemon {
 
     /// An escalation runs the operator's command, three commands for the address, and pings. Its time limit is this
     /// many times `vip_command_timeout`.
-    static final int ESCALATION_COMMANDS = 4;
+    private static final int ESCALATION_COMMANDS = 4;
 
     private final Supplier<MonotonicTime> clock = ProcessClock.ofThisMachine();
     private final NodeHistory nodeHistory;
@@ -115,6 +116,7 @@ public final class Daemon {
     private final AtomicBoolean ending = new AtomicBoolean();
     private final VipGuards guards = VipGuards.ofThisProcess();
     private final RestartMark restart = RestartMark.of(System.getenv());
+    private final RunOptions options;
     private final RestartNote restartNote;
     private final RestartTurns turns;
     private final VipWiring vip;
@@ -141,13 +143,13 @@ public final class Daemon {
     ///
     /// @throws StartupFailure if the configuration cannot work
     public Daemon(RunOptions options, WatchdogSettings configured) throws StartupFailure {
+        this.options = options;
         Members stored = MembersFile.of(configured).read();
         this.settings = MemberInstaller.atStart(configured, stored);
         this.nodeHistory = new NodeHistory(settings, clock.get(), this::clusterNow, this::askPeer);
         this.notices = nodeHistory.notices();
         this.vip = VipWiring.of(settings);
-        Duration escalationLimit =
-                Durations.times(settings.vip().commandTimeout(), ESCALATION_COMMANDS);
+
         HeldLease lease = new HeldLease(settings.cluster().lease(), clock);
         this.restartNote =
                 RestartNote.in(
@@ -156,7 +158,7 @@ public final class Daemon {
         this.escalation =
                 new EscalationRunner(
                         guarded(vip),
-                        escalationLimit,
+                        escalationLimit(settings),
                         this::offer,
                         this::retire,
                         lease,
@@ -179,14 +181,14 @@ public final class Daemon {
                                 commands),
                         controlHandler);
         this.databases =
-                new DatabaseServices(
-                        nodeForDatabases(options, stored), bridge, controlHandler::handOverIf);
-        this.localKey = localKeyOf(options);
+                new DatabaseServices(nodeForDatabases(stored), bridge, controlHandler::handOverIf);
+        this.localKey = localKeyOf();
         KeyRequests.register(peers, localKey);
-        this.stack = stackFor(options, controlHandler);
+        this.stack = stackFor(controlHandler);
         this.watches = watchesOf(controlHandler);
         this.roles = databases.roleWatch(watches, escalation, this::offer, controlHandler);
-        this.reports = reportsOf(options);
+        escalation.beforeTakeover(_ -> roles.queryCache().beforeTakeover());
+        this.reports = reportsOf();
         this.listeners = listenersOf(controlHandler, lease);
         this.members =
                 new MemberInstaller(
@@ -251,7 +253,7 @@ public final class Daemon {
     }
 
     /// The watches do not exist yet when this is called.
-    private DatabaseServices.Node nodeForDatabases(RunOptions options, Members stored) {
+    private DatabaseServices.Node nodeForDatabases(Members stored) {
         NodeCondition condition =
                 new NodeCondition(
                         () -> !pools.said().orElse(true),
@@ -273,7 +275,7 @@ public final class Daemon {
                 notices);
     }
 
-    private LocalKey localKeyOf(RunOptions options) {
+    private LocalKey localKeyOf() {
         return new LocalKey(
                 new LocalKey.Node(
                         options.files(),
@@ -281,6 +283,10 @@ public final class Daemon {
                         this::reload,
                         databases.rolePassword(),
                         notices));
+    }
+
+    static Duration escalationLimit(WatchdogSettings settings) {
+        return Durations.times(settings.vip().commandTimeout(), ESCALATION_COMMANDS);
     }
 
     static boolean hasLeases(WatchdogSettings settings) {
@@ -299,7 +305,7 @@ public final class Daemon {
         return databases.checkPort(loops).map(port -> NodeListeners.Checks.of(port, at, notices));
     }
 
-    private NodeReports reportsOf(RunOptions options) {
+    private NodeReports reportsOf() {
         return new NodeReports(
                 options,
                 () -> this.settings,
@@ -536,9 +542,12 @@ public final class Daemon {
         boolean vipChanged = !next.vip().equals(settings.vip());
         settings = next;
         LogSetup.nameHosts(ClusterHosts.of(next));
+        LogSetup.useLevel(next.log().level().name());
         if (vipChanged) {
-            escalation.use(guarded(wiring));
+            escalation.use(guarded(wiring), escalationLimit(next));
         }
+        LifecheckWiring.reload(stack.lifecheck(), next, options);
+        bridge.gate().use(next);
         watches.use(next);
         databases.follower().use(next);
         databases.primaryAddress().ifPresent(PrimaryAddress::reloaded);
@@ -555,8 +564,7 @@ public final class Daemon {
         watches.drift().retire(former);
     }
 
-    private ProtocolStack stackFor(RunOptions options, ControlHandler controlHandler)
-            throws StartupFailure {
+    private ProtocolStack stackFor(ControlHandler controlHandler) throws StartupFailure {
         StackParts parts =
                 new StackParts(
                         options,

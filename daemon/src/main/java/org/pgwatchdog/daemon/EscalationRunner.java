@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -41,7 +42,7 @@ final class EscalationRunner implements Driver.Vip {
     private static final int PREPARATIONS_MAX = 16;
 
     private volatile Setup setup;
-    private final Duration limit;
+    private volatile Duration limit;
     private final Consumer<Event> sink;
     private final Consumer<VirtualIp> retired;
     private final HeldLease lease;
@@ -63,7 +64,7 @@ final class EscalationRunner implements Driver.Vip {
     private boolean betweenProcesses;
 
     private volatile @Nullable String lastError;
-    private volatile Consumer<Duration> predecessor = _ -> {};
+    private final List<Consumer<Duration>> firstSteps = new CopyOnWriteArrayList<>();
 
     enum Kind {
         UP,
@@ -108,10 +109,10 @@ final class EscalationRunner implements Driver.Vip {
         this.note = note;
     }
 
-    /// Lets each takeover first wait for the former holder of the address. `wait` gets its time limit, and must return when
-    /// its thread is interrupted.
-    void beforeTakeover(Consumer<Duration> wait) {
-        predecessor = wait;
+    /// Adds a step that precedes each takeover, such as the wait for the former holder of the address. The step gets its time limit,
+    /// and must return when its thread is interrupted.
+    void beforeTakeover(Consumer<Duration> step) {
+        firstSteps.add(step);
     }
 
     @Override
@@ -126,8 +127,12 @@ final class EscalationRunner implements Driver.Vip {
     }
 
     /// Whether the address may be here while another host has it, too.
-    boolean mayOverlap() {
-        return setup.wiring().mayOverlap();
+    synchronized boolean mayOverlap() {
+        return setup.wiring().mayOverlap() && newest().wiring().mayOverlap();
+    }
+
+    private synchronized Setup newest() {
+        return replacement == null ? setup : replacement;
     }
 
     @Override
@@ -287,12 +292,18 @@ final class EscalationRunner implements Driver.Vip {
     }
 
     /// Carries out later orders by the new configuration. While the VIP may be up,
-    /// the old way stays until it has been dropped: only that knows what is to be undone.
-    synchronized void use(Setup newer) {
+    /// the old way of dropping it stays, because only that knows what is to be undone. The time limit and
+    /// `wd_de_escalation_command` change at once.
+    synchronized void use(Setup newer, Duration newLimit) {
+        boolean overlapped = mayOverlap();
+        limit = newLimit;
         if (replacement != null) {
             retired.accept(replacement.wiring().vip());
         }
         replacement = newer;
+        if (mayOverlap() != overlapped) {
+            tell(new Event.AddressMayOverlap(!overlapped));
+        }
         replaceUnlessUp();
     }
 
@@ -401,7 +412,7 @@ final class EscalationRunner implements Driver.Vip {
     private VipOutcome raise(Kind kind) {
         var time = new TimeLimit(limit);
         if (kind == Kind.UP) {
-            predecessor.accept(limit.dividedBy(2));
+            firstSteps.forEach(step -> step.accept(limit.dividedBy(2)));
         }
         Duration rest = time.asTimeout();
         mayBeUp = true;
@@ -412,7 +423,7 @@ final class EscalationRunner implements Driver.Vip {
 
     /// `wd_de_escalation_command`, then the address, then the guards. They stay armed if the address may have stayed.
     private VipOutcome drop(Duration within) {
-        VipOutcome outcome = setup.wiring().sequence().down(within);
+        VipOutcome outcome = setup.wiring().sequence().down(within, newest().wiring().sequence());
         if (outcome.succeeded()) {
             setup.guards().disarm();
             mayBeUp = false;
@@ -446,12 +457,13 @@ final class EscalationRunner implements Driver.Vip {
     private void replaceUnlessUp() {
         Setup newer = replacement;
         if (newer != null && !mayBeUp && running == null) {
+            boolean overlapped = mayOverlap();
             Setup former = setup;
             setup = newer;
             replacement = null;
             former.guards().dismiss();
             retired.accept(former.wiring().vip());
-            if (mayOverlap() != former.wiring().mayOverlap()) {
+            if (mayOverlap() != overlapped) {
                 tell(new Event.AddressMayOverlap(mayOverlap()));
             }
             standBy();

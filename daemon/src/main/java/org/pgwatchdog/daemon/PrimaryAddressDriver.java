@@ -8,7 +8,6 @@ import org.pgwatchdog.bridge.conf.WatchdogSettings;
 import org.pgwatchdog.core.address.AddressDriver;
 import org.pgwatchdog.core.address.AddressState;
 import org.pgwatchdog.core.event.Event;
-import org.pgwatchdog.core.model.Durations;
 import org.pgwatchdog.core.model.MonotonicTime;
 import org.pgwatchdog.daemon.drift.MonitoredNode;
 import org.pgwatchdog.daemon.primary.AddressKeeper;
@@ -39,8 +38,7 @@ final class PrimaryAddressDriver implements AddressDriver {
         this.runner =
                 new EscalationRunner(
                         setup,
-                        Durations.times(
-                                settings.vip().commandTimeout(), Daemon.ESCALATION_COMMANDS),
+                        Daemon.escalationLimit(settings),
                         event -> results.accept(event),
                         VirtualIp::close,
                         lease,

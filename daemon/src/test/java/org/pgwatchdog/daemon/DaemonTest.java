@@ -148,6 +148,26 @@ class DaemonTest {
     }
 
     @Test
+    void aReloadChangesTheCommandThatPrecedesTheReleaseOfAHeldAddress() throws Exception {
+        Daemon zero = started(0);
+        started(1);
+        await().atMost(LIMIT)
+                .until(() -> status(0).getAsJsonObject("vip").get("held").getAsBoolean());
+        Path ran = directory.resolve("ran");
+        Files.writeString(
+                config(0),
+                "wd_de_escalation_command = 'touch " + ran + "'\n",
+                java.nio.file.StandardOpenOption.APPEND);
+
+        assertThat(ask(0, new ControlRequest.Reload()).text())
+                .isEqualTo("applied: wd_de_escalation_command");
+        zero.stop("test");
+
+        assertThat(zero.await()).isZero();
+        assertThat(ran).exists();
+    }
+
+    @Test
     void dumpWritesTheFlightRecorder() throws Exception {
         started(0);
         ControlAnswer answer = ask(0, new ControlRequest.Dump());

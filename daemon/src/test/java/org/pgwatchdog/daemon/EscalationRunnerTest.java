@@ -165,7 +165,7 @@ class EscalationRunnerTest {
         ScriptedVip newer = new ScriptedVip();
         runner.up(1);
         await().until(() -> events.size() == 1);
-        runner.use(Setups.of(newer));
+        runner.use(Setups.of(newer), LIMIT);
         runner.down(2);
         await().until(() -> events.size() == 2);
         runner.up(3);
@@ -177,7 +177,7 @@ class EscalationRunnerTest {
     @Test
     void newCommandsAreUsedAtOnceWhileNothingIsUp() {
         ScriptedVip newer = new ScriptedVip();
-        runner.use(Setups.of(newer));
+        runner.use(Setups.of(newer), LIMIT);
         runner.up(1);
         await().until(() -> events.size() == 1);
         assertThat(newer.calls).containsExactly("up");
@@ -248,8 +248,8 @@ class EscalationRunnerTest {
         ScriptedVip newest = new ScriptedVip();
         runner.up(1);
         await().until(() -> events.size() == 1);
-        runner.use(Setups.of(newer));
-        runner.use(Setups.of(newest));
+        runner.use(Setups.of(newer), LIMIT);
+        runner.use(Setups.of(newest), LIMIT);
         assertThat(retired).containsExactly(newer);
         assertThat(runner.vip()).isSameAs(vip);
         runner.down(2);

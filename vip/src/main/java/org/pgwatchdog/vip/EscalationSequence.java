@@ -15,7 +15,7 @@ import org.pgwatchdog.command.time.Waits;
 /// a warning. But `wd_escalation_command` holds the address up for [#HEAD_START] at most, and then runs beside it: Pgpool-II's
 /// own example asks each other host by ssh and waits five seconds for one that is down. A step-down ends such a
 /// command. `wd_de_escalation_command` may take `vip_command_timeout`, but at most half of the whole limit, so that
-/// the rest is left for the virtual IP. The native first step, clearing the query cache, is not done here. Thread-safe if
+/// the rest is left for the virtual IP.  The native first step, clearing the query cache, is left to the caller. Thread-safe if
 /// its parts are; blocks.
 public final class EscalationSequence {
     /// Longer than the same script needs if all hosts are up.
@@ -114,9 +114,14 @@ public final class EscalationSequence {
     ///
     /// @return [VipOutcome.Released] if the address is gone
     public VipOutcome down(Duration limit) {
+        return down(limit, this);
+    }
+
+    /// The same with the command and its time limit from a later configuration.
+    public VipOutcome down(Duration limit, EscalationSequence later) {
         var budget = new TimeBudget(limit);
         escalation.stop();
-        boolean done = onDown.run(address, atMostHalf(commandTimeout, limit)).isEmpty();
+        boolean done = later.onDown.run(address, atMostHalf(later.commandTimeout, limit)).isEmpty();
         VipOutcome outcome = vip.release(budget.remaining());
         return done ? outcome : outcome.noting(onDown.key() + " failed");
     }

@@ -22,6 +22,8 @@ import org.pgwatchdog.bridge.engine.HookCall;
 import org.pgwatchdog.bridge.engine.PoolNotice;
 import org.pgwatchdog.bridge.health.BackendReplication;
 import org.pgwatchdog.bridge.health.SlownessEvidence;
+import org.pgwatchdog.bridge.pcp.PcpAccepted;
+import org.pgwatchdog.bridge.pcp.PcpDesk;
 import org.pgwatchdog.bridge.pcp.PcpServer;
 import org.pgwatchdog.bridge.pool.HookAccess;
 import org.pgwatchdog.bridge.pool.PoolAccess;
@@ -32,6 +34,7 @@ import org.pgwatchdog.core.message.ClusterCommand;
 import org.pgwatchdog.core.message.FailoverOperation;
 import org.pgwatchdog.core.message.FailoverRequest;
 import org.pgwatchdog.core.message.FailoverResult;
+import org.pgwatchdog.core.message.IpcRequest;
 import org.pgwatchdog.core.model.BackendStatuses;
 import org.pgwatchdog.core.model.ClusterSnapshot;
 import org.pgwatchdog.core.model.DatabaseEventId;
@@ -53,6 +56,9 @@ import org.pgwatchdog.wire.pcp.PcpNode;
 public final class BridgedPool implements LocalPool, HostFailureDetector.Listener, AutoCloseable {
     /// How long clients wait for the successor of a dead primary, instead of being refused.
     private static final Duration FAILOVER_HOLD = Duration.ofSeconds(2);
+
+    /// The number of no IPC client, so that the core's reply is discarded.
+    private static final long NO_CLIENT = -1;
 
     private final BackendStatusCache ledger = new BackendStatusCache(InstantSource.system());
     private final BridgeParts parts;
@@ -125,8 +131,24 @@ public final class BridgedPool implements LocalPool, HostFailureDetector.Listene
                                                 databases,
                                                 new PoolNodes(parts.pcp()),
                                                 node.snapshot(),
-                                                this::objectionToSwitchover),
+                                                this::objectionToSwitchover,
+                                                command -> onAllNodes(command, settings)),
                                         () -> toolsOf(pool)));
+    }
+
+    /// As with the built-in watchdog, the other nodes do not confirm the command.
+    private CompletionStage<PcpDesk.Reply<PcpAccepted>> onAllNodes(
+            ClusterCommand command, WatchdogSettings settings) {
+        boolean isSent =
+                settings.peers().protocol() == WatchdogSettings.Protocol.V4
+                        && core.test(
+                                new Event.IpcRequested(NO_CLIENT, new IpcRequest.Command(command)));
+        return isSent
+                ? orders.runForClient(command)
+                : CompletableFuture.completedFuture(
+                        new PcpDesk.Reply.Declined<>(
+                                "the command cannot be sent to the other nodes",
+                                "this node is stopping or overloaded, or uses watchdog_protocol = '3'"));
     }
 
     private BridgeEngine engine(WatchdogSettings settings, EngineSettings forEngine) {

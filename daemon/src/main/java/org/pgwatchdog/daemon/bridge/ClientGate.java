@@ -59,7 +59,7 @@ public final class ClientGate implements Driver.Gate, AutoCloseable {
     /// How long clients wait at most for the recovered backend to be attached here, too.
     private static final Duration ATTACH_MAX = Duration.ofSeconds(30);
 
-    private final Door door;
+    private volatile Door door;
     private final Timing timing;
     private final Optional<Supplier<PcpOutcome<Integer>>> clients;
     private final BooleanSupplier stopped;
@@ -80,7 +80,14 @@ public final class ClientGate implements Driver.Gate, AutoCloseable {
     /// @param pgpool whether this node has a pgpool
     /// @param commands contain the commands that block and admit clients
     /// @param patience how long clients may take to leave (`recovery_timeout`)
-    record Door(boolean pgpool, BridgeSettings.Commands commands, Duration patience) {}
+    record Door(boolean pgpool, BridgeSettings.Commands commands, Duration patience) {
+        static Door of(WatchdogSettings settings) {
+            return new Door(
+                    settings.local().present(),
+                    settings.bridge().commands(),
+                    settings.bridge().failover().recoveryTimeout());
+        }
+    }
 
     /// @param clock measures the time limits of the waits
     /// @param pollInterval the pause between two queries to Pgpool-II
@@ -119,10 +126,7 @@ public final class ClientGate implements Driver.Gate, AutoCloseable {
         Optional<PcpClient> pcp = parts.pcp();
         PoolAccess pool = parts.pool(ClientHold.none());
         return new ClientGate(
-                new Door(
-                        settings.local().present(),
-                        settings.bridge().commands(),
-                        settings.bridge().failover().recoveryTimeout()),
+                Door.of(settings),
                 new Timing(TimeSource.system()::now, LOOK),
                 pcp.map(client -> client::clientCount),
                 stopped,
@@ -144,6 +148,11 @@ public final class ClientGate implements Driver.Gate, AutoCloseable {
             }
         }
         return true;
+    }
+
+    /// Applies a reloaded configuration to the next recovery.
+    public void use(WatchdogSettings next) {
+        door = Door.of(next);
     }
 
     /// Blocks new clients and waits until the others have left. The result is an [Event.ClientsDrained].

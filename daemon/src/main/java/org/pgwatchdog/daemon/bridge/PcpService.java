@@ -7,6 +7,7 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import java.util.function.IntFunction;
 import java.util.function.Supplier;
 import org.pgwatchdog.bridge.conf.BridgeSettings;
@@ -16,6 +17,7 @@ import org.pgwatchdog.bridge.pcp.PcpAccepted;
 import org.pgwatchdog.bridge.pcp.PcpDesk;
 import org.pgwatchdog.bridge.pool.PoolBridge;
 import org.pgwatchdog.command.time.Task;
+import org.pgwatchdog.core.message.ClusterCommand;
 import org.pgwatchdog.core.message.FailoverKind;
 import org.pgwatchdog.core.message.FailoverRequest;
 import org.pgwatchdog.core.model.BackendState;
@@ -28,6 +30,7 @@ import org.pgwatchdog.wire.pcp.PcpNode;
 ///
 /// @param ledger with `databases` and `pool`, the data of the backends that the core does not have
 /// @param objection returns why a backend should not become the primary; blocks
+/// @param allNodes carries out a command on all nodes
 record PcpService(
         Supplier<BridgeSettings> settings,
         PoolBridge bridge,
@@ -35,7 +38,8 @@ record PcpService(
         DatabaseDriver databases,
         PoolNodes pool,
         Supplier<CompletableFuture<ClusterSnapshot>> core,
-        IntFunction<Optional<Trouble>> objection)
+        IntFunction<Optional<Trouble>> objection,
+        Function<ClusterCommand, CompletionStage<Reply<PcpAccepted>>> allNodes)
         implements PcpDesk {
     private static final String WHO = "a PCP client";
     static final String UNKNOWN = "unknown";
@@ -159,6 +163,11 @@ record PcpService(
                                         new Reply.Declined<>(
                                                 "a switchover to backend " + id + " is not safe",
                                                 found.get().toString())));
+    }
+
+    @Override
+    public CompletionStage<Reply<PcpAccepted>> onAllNodes(ClusterCommand command) {
+        return allNodes.apply(command);
     }
 
     private boolean isConfigured(int id) {

@@ -29,15 +29,21 @@ public final class LogSetup {
     public static void start(boolean json, String level) {
         LogManager.getLogManager().reset();
         Logger root = Logger.getLogger("");
-        root.setLevel(Level.INFO);
-        Level shown = levelOf(level);
-        OURS.forEach(logger -> logger.setLevel(shown));
+
         CHATTY.setLevel(Level.SEVERE);
         var lines = new CompactFormatter(json, ZoneId.systemDefault());
         formatter = Optional.of(lines);
         root.addHandler(LogWriter.start(System.err, lines));
-        if (shown.intValue() > Level.INFO.intValue()) {
-            root.setLevel(shown);
+        useLevel(level);
+    }
+
+    /// Sets the lowest level of a log that has been started. Libraries never log below `INFO`.
+    public static void useLevel(String level) {
+        if (formatter.isPresent()) {
+            Level shown = levelOf(level);
+            OURS.forEach(logger -> logger.setLevel(shown));
+            Logger.getLogger("")
+                    .setLevel(shown.intValue() > Level.INFO.intValue() ? shown : Level.INFO);
         }
     }
 

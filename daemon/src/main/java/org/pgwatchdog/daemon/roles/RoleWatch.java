@@ -15,6 +15,7 @@ import org.pgwatchdog.core.model.ClusterSnapshot;
 import org.pgwatchdog.core.model.NodeId;
 import org.pgwatchdog.core.model.NodeSnapshot;
 import org.pgwatchdog.daemon.pool.PoolSupervisor;
+import org.pgwatchdog.daemon.pool.QueryCache;
 import org.pgwatchdog.replication.fitness.Assessment;
 import org.pgwatchdog.replication.fitness.FindingKind;
 import org.pgwatchdog.replication.fitness.Role;
@@ -33,6 +34,7 @@ public final class RoleWatch implements AutoCloseable {
     private final RoleNode node;
     private final LocalChecks checks;
     private final PoolSupervisor pool;
+    private final QueryCache cache;
     private final RoleRequests requests;
     private final RoleTransfer leader;
     private final RoleTransfer primary;
@@ -52,6 +54,7 @@ public final class RoleWatch implements AutoCloseable {
         this.primary = new RoleTransfer(Role.PRIMARY, node);
         this.active = node.settings().get().peers().protocol() == WatchdogSettings.Protocol.V4;
         this.pool = new PoolSupervisor(node.settings(), node.options().files(), node.notices());
+        this.cache = new QueryCache(node.settings(), node.options(), node.notices());
         node.readiness().contribute(checks::findings);
         node.readiness().contribute(pool::findings);
         node.peers().register(RoleRequests.TYPE, (_, question) -> Optional.of(answer(question)));
@@ -71,6 +74,10 @@ public final class RoleWatch implements AutoCloseable {
 
     public void start() {
         watch.runIf(active);
+    }
+
+    public QueryCache queryCache() {
+        return cache;
     }
 
     /// Reacts to a changed finding without the usual delay. Returns at once.
@@ -106,6 +113,7 @@ public final class RoleWatch implements AutoCloseable {
                 !cluster.paused()
                         && node.replication().filter(one -> one.maintenance().isOn()).isEmpty();
         pool.update(automatic);
+        cache.update(cluster.leader().map(cluster.local()::equals), automatic);
         boolean mayMove = automatic && cluster.quorum().permitsEscalation();
         placements.values().forEach(one -> one.review(cluster, mayMove));
         leader.observe(cluster, leads, mayMove, findings);

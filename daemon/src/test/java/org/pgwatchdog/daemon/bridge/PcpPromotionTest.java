@@ -41,7 +41,8 @@ backend_port0 = 5432
                         null,
                         null,
                         null,
-                        _ -> Optional.of(full));
+                        _ -> Optional.of(full),
+                        null);
 
         assertThat(service.promote(0, switchover, false).toCompletableFuture().get())
                 .asString()

@@ -39,7 +39,7 @@ final class NativeParameters {
                                     + " memqcache_cache_block_size memqcache_expire"
                                     + " memqcache_max_num_cache memqcache_maxcache"
                                     + " memqcache_memcached_host memqcache_memcached_port"
-                                    + " memqcache_method memqcache_oiddir memqcache_total_size"
+                                    + " memqcache_oiddir memqcache_total_size"
                                     + " notice_per_node_statement pcp_listen_addresses pcp_socket_dir"
                                     + " prefer_lower_delay_standby primary_routing_query_pattern_list"
                                     + " read_only_function_list recovery_1st_stage_command"

@@ -12,7 +12,7 @@ import org.pgwatchdog.wire.peer.PoolConfigKeys;
 /// Defines and reads the parameters of pgpool that a node sends to its leader. A native leader gets the same values as
 /// its own parser would read from the same file (protocol v4, 17.4).
 record PoolSection(ConfigValues configValues) {
-    /// The parameters that are read only for the leader, which compares them.
+    /// The parameters that the leader compares, and the place of the query cache.
     static final List<Parameter> NATIVE =
             List.of(
                     Parameter.whole("num_init_children", 1, 32).appliedByReload(),
@@ -43,7 +43,8 @@ record PoolSection(ConfigValues configValues) {
                                     "0s")
                             .appliedByReload(),
                     Parameter.flag("insert_lock", true).appliedByReload(),
-                    Parameter.flag("memory_cache_enabled", false).appliedByReload());
+                    Parameter.flag("memory_cache_enabled", false).appliedByReload(),
+                    Parameter.choice("memqcache_method", "shmem", "memcached").appliedByReload());
 
     PoolConfig config(NodeId local, List<NodeAddress> nodes, List<Backend> backends) {
         List<PoolConfig.Setting> settings = new ArrayList<>();

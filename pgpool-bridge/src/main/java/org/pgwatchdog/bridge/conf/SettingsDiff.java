@@ -41,8 +41,7 @@ public record SettingsDiff(
             if (isSame(key, defaults, Optional.ofNullable(before.get(key)), now)) {
                 continue;
             }
-            if (Parameters.find(key).map(Parameter::reloadable).orElse(false)
-                    || (key.equals(KEY) && isKeyExchange(before, after))) {
+            if (isReloadable(key, current) || (key.equals(KEY) && isKeyExchange(before, after))) {
                 applied.add(key);
                 merged.remove(key);
                 now.ifPresent(entry -> merged.put(key, entry));
@@ -63,6 +62,16 @@ public record SettingsDiff(
         needRestart.addAll(applied);
         needRestart.sort(Comparator.naturalOrder());
         return new SettingsDiff(List.of(), needRestart, current);
+    }
+
+    /// The core for protocol 3 and the primary address keep the time limits with which they have started.
+    private static boolean isReloadable(String key, WatchdogSettings current) {
+        boolean hasOldCore = current.peers().protocol() == WatchdogSettings.Protocol.V3;
+        return switch (key) {
+            case "recovery_timeout" -> !hasOldCore;
+            case "vip_command_timeout" -> !hasOldCore && current.primaryAddressName().isEmpty();
+            default -> Parameters.find(key).map(Parameter::reloadable).orElse(false);
+        };
     }
 
     /// Whether the key and the one that is accepted beside it change places. Any other new key would cut this node off

@@ -149,6 +149,14 @@ public record WatchdogSettings(
         return PrimaryOnlySetting.of(values(), bridge());
     }
 
+    /// Whether the local Pgpool-II has a query cache that must be empty when this node becomes the leader.
+    public boolean clearsQueryCache() {
+        return local.present()
+                && vip.clearMemqcacheOnEscalation()
+                && values().flag("memory_cache_enabled")
+                && values().text("memqcache_method").equals("shmem");
+    }
+
     /// Whether `leader_follows_primary = 'at_promotion'` is in effect.
     public boolean leaderFollowsAtPromotion() {
         return BridgeSection.followsAtPromotion(values(), bridge());

@@ -280,6 +280,27 @@ public final class PcpClient {
         return command(new PcpRequest.RotateLog(scope));
     }
 
+    /// Has pgpool empty its query cache, which it does after the next message of any client. A release before 4.6 is recognized
+    /// by its parameters and is not asked, because it would log a fatal error.
+    public PcpOutcome<PcpAccepted> invalidateQueryCache() {
+        return call(talk -> {
+            PcpOutcome<Boolean> isAble =
+                    ask(
+                            talk,
+                            new PcpRequest.ListParameters(),
+                            PcpAnswer.Parameters.class,
+                            all -> all.names().contains("log_backend_messages"));
+            if (!(isAble instanceof PcpOutcome.Done<Boolean>(Boolean able))) {
+                return isAble.map(_ -> new PcpAccepted());
+            }
+            return able
+                    ? order(talk, new PcpRequest.InvalidateCache())
+                    : new PcpOutcome.Refused<>(
+                            "this release cannot empty its query cache by PCP",
+                            "that needs Pgpool-II 4.6");
+        });
+    }
+
     private PcpOutcome<PcpAccepted> command(PcpRequest request) {
         return call(talk -> order(talk, request));
     }

@@ -131,6 +131,7 @@ final class PcpConversation implements AutoCloseable {
             case PcpRequest.Stop _ -> "the shutdown";
             case PcpRequest.Reload _ -> "the reload";
             case PcpRequest.RotateLog _ -> "the log rotation";
+            case PcpRequest.InvalidateCache _ -> "the invalidation of the query cache";
             case PcpRequest.End _ -> "the end of the session";
             case PcpRequest.NotServed _, PcpRequest.Malformed _, PcpRequest.Unknown _ ->
                     "an invalid request";

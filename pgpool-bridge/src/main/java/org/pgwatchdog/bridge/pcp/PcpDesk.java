@@ -1,7 +1,9 @@
 package org.pgwatchdog.bridge.pcp;
 
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import org.pgwatchdog.core.message.ClusterCommand;
 import org.pgwatchdog.core.model.ClusterSnapshot;
 import org.pgwatchdog.wire.pcp.PcpNode;
 
@@ -26,6 +28,14 @@ public interface PcpDesk {
 
     /// Promotes a backend; the id has not been checked.
     CompletionStage<Reply<PcpAccepted>> promote(int id, boolean switchover, boolean gracefully);
+
+    /// Carries out a command on all nodes, as `--scope=cluster` requests.
+    default CompletionStage<Reply<PcpAccepted>> onAllNodes(ClusterCommand command) {
+        return CompletableFuture.completedFuture(
+                new Reply.Declined<>(
+                        "not supported by pgwatchdog",
+                        "run the command on each host, at the PCP port of Pgpool-II"));
+    }
 
     /// The answer to a request.
     sealed interface Reply<T> {

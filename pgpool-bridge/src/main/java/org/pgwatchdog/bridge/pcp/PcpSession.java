@@ -24,6 +24,7 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import org.pgwatchdog.bridge.pcp.PcpDesk.Reply;
 import org.pgwatchdog.command.time.Task;
+import org.pgwatchdog.core.message.ClusterCommand;
 import org.pgwatchdog.wire.pcp.PcpAnswer;
 import org.pgwatchdog.wire.pcp.PcpFrame;
 import org.pgwatchdog.wire.pcp.PcpNode;
@@ -160,6 +161,12 @@ final class PcpSession extends SimpleChannelInboundHandler<PcpFrame> {
                     command(request, () -> service.desk().detach(id, gracefully));
             case PcpRequest.Promote(int id, boolean switchover, boolean gracefully) ->
                     command(request, () -> service.desk().promote(id, switchover, gracefully));
+            case PcpRequest.Reload(var scope) when scope == PcpRequest.Scope.CLUSTER ->
+                    onAllNodes(request, ClusterCommand.RELOAD_CONFIG);
+            case PcpRequest.RotateLog(var scope) when scope == PcpRequest.Scope.CLUSTER ->
+                    onAllNodes(request, ClusterCommand.LOGROTATE);
+            case PcpRequest.Stop(var mode, var scope) when scope == PcpRequest.Scope.CLUSTER ->
+                    onAllNodes(request, ClusterCommand.SHUTDOWN, argumentFor(mode));
             case PcpRequest.Malformed(char _, String reason) ->
                     answer(request, error("invalid PCP request", reason));
             case PcpRequest.Unknown(char type) ->
@@ -171,6 +178,7 @@ final class PcpSession extends SimpleChannelInboundHandler<PcpFrame> {
                     PcpRequest.Recover _,
                     PcpRequest.Stop _,
                     PcpRequest.Reload _,
+                    PcpRequest.InvalidateCache _,
                     PcpRequest.RotateLog _ ->
                     answer(
                             request,
@@ -178,6 +186,22 @@ final class PcpSession extends SimpleChannelInboundHandler<PcpFrame> {
                                     "not supported by pgwatchdog",
                                     "use the PCP port of the local Pgpool-II for this command"));
         }
+    }
+
+    private void onAllNodes(PcpRequest request, String name, ClusterCommand.Argument... arguments) {
+        command(
+                request,
+                () -> service.desk().onAllNodes(new ClusterCommand(name, List.of(arguments))));
+    }
+
+    private static ClusterCommand.Argument argumentFor(PcpRequest.StopMode mode) {
+        return new ClusterCommand.Argument(
+                "mode",
+                switch (mode) {
+                    case SMART -> "s";
+                    case FAST -> "f";
+                    case IMMEDIATE -> "i";
+                });
     }
 
     private void giveSalt(PcpRequest request) {

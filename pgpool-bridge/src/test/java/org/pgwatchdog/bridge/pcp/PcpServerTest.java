@@ -88,10 +88,11 @@ class PcpServerTest extends PcpServerScene {
                                 "not supported by pgwatchdog",
                                 "use the PCP port of the local Pgpool-II for this command"));
         try (RawPcp raw = in(server)) {
-            for (char type : "NPHBOTtZVGAF".toCharArray()) {
+            for (char type : "NPHBOTZVGAF".toCharArray()) {
                 assertThat(raw.send(type, "x").read())
                         .startsWith("ESERROR|CXX000|Mnot supported by pgwatchdog|D");
             }
+            assertThat(raw.send('t', "x").read()).contains("invalid shutdown mode");
             assertThat(raw.send('J', "").read()).startsWith("ESERROR|CXX000|Minvalid PCP");
             assertThat(raw.send('L', "").read()).isEqualTo("lCommandComplete|2|");
             assertThat(raw.send('X', "").readToEnd()).isZero();

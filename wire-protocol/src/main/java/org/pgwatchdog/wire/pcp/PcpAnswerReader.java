@@ -124,6 +124,7 @@ public final class PcpAnswerReader {
                     PcpRequest.Recover _,
                     PcpRequest.Stop _,
                     PcpRequest.Reload _,
+                    PcpRequest.InvalidateCache _,
                     PcpRequest.RotateLog _ ->
                     Optional.of(accepted(PcpTexts.read(frame.payload())));
             case PcpRequest.End _,

@@ -21,6 +21,7 @@ public final class PcpClientCodec {
                     case PcpRequest.Salt _,
                             PcpRequest.CountNodes _,
                             PcpRequest.ListParameters _,
+                            PcpRequest.InvalidateCache _,
                             PcpRequest.End _ ->
                             new byte[0];
                     case PcpRequest.Login(String user, String answer) ->

@@ -69,6 +69,9 @@ public sealed interface PcpRequest {
     /// `V`: since 4.6.
     record RotateLog(Scope scope) implements PcpRequest {}
 
+    /// `G`: empty the query cache; since 4.6.
+    record InvalidateCache() implements PcpRequest {}
+
     /// `X`: end of the session, not answered.
     record End() implements PcpRequest {}
 

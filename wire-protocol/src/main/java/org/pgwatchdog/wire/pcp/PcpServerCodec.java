@@ -2,6 +2,7 @@ package org.pgwatchdog.wire.pcp;
 
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -40,21 +41,37 @@ public record PcpServerCodec(PcpNode.Layout layout) {
             case PcpType.DETACH_GRACEFULLY -> new PcpRequest.Detach(id(payload), true);
             case PcpType.PROMOTE, PcpType.PROMOTE_GRACEFULLY -> promotion(type, payload);
             case PcpType.END -> new PcpRequest.End();
+            case PcpType.STOP_CLUSTER ->
+                    Arrays.stream(PcpRequest.StopMode.values())
+                            .filter(mode -> beginsWith(payload, mode.code()))
+                            .findFirst()
+                            .<PcpRequest>map(
+                                    mode -> new PcpRequest.Stop(mode, PcpRequest.Scope.CLUSTER))
+                            .orElse(new PcpRequest.Malformed(type, "invalid shutdown mode"));
+            case PcpType.RELOAD -> new PcpRequest.Reload(scope(payload));
+            case PcpType.ROTATE_LOG -> new PcpRequest.RotateLog(scope(payload));
             case PcpType.PROCESS_IDS,
                     PcpType.PROCESSES,
                     PcpType.HEALTH_STATISTICS,
                     PcpType.CONFIGURATION,
                     PcpType.RECOVER,
                     PcpType.STOP,
-                    PcpType.STOP_CLUSTER,
-                    PcpType.RELOAD,
-                    PcpType.ROTATE_LOG,
                     PcpType.INVALIDATE_CACHE,
                     PcpType.SET_PARAMETER,
                     PcpType.STOP_RECOVERY ->
                     new PcpRequest.NotServed(type);
             default -> new PcpRequest.Unknown(type);
         };
+    }
+
+    private static PcpRequest.Scope scope(byte[] payload) {
+        return beginsWith(payload, PcpRequest.Scope.CLUSTER.code())
+                ? PcpRequest.Scope.CLUSTER
+                : PcpRequest.Scope.LOCAL;
+    }
+
+    private static boolean beginsWith(byte[] payload, char letter) {
+        return payload.length > 0 && payload[0] == letter;
     }
 
     /// The packets that answer `asked`, in order.

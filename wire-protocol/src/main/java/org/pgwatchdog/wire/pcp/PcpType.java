@@ -54,6 +54,7 @@ final class PcpType {
                     scope == PcpRequest.Scope.CLUSTER ? STOP_CLUSTER : STOP;
             case PcpRequest.Reload _ -> RELOAD;
             case PcpRequest.RotateLog _ -> ROTATE_LOG;
+            case PcpRequest.InvalidateCache _ -> INVALIDATE_CACHE;
             case PcpRequest.End _ -> END;
             case PcpRequest.NotServed(char type) -> type;
             case PcpRequest.Malformed(char type, String _) -> type;

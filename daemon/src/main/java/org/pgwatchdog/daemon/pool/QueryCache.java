@@ -1,0 +1,206 @@
+package org.pgwatchdog.daemon.pool;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.function.Supplier;
+import org.pgwatchdog.bridge.conf.WatchdogSettings;
+import org.pgwatchdog.bridge.health.Login;
+import org.pgwatchdog.bridge.pcp.PcpAccepted;
+import org.pgwatchdog.bridge.pcp.PcpOutcome;
+import org.pgwatchdog.command.CommandOutcome;
+import org.pgwatchdog.command.time.Task;
+import org.pgwatchdog.core.effect.NoticeLevel;
+import org.pgwatchdog.daemon.bridge.BackendTargets;
+import org.pgwatchdog.daemon.bridge.DatabaseDriver;
+import org.pgwatchdog.daemon.files.OwnFiles;
+import org.pgwatchdog.daemon.status.NoticeLog;
+import org.pgwatchdog.daemon.wiring.LifecheckWiring;
+import org.pgwatchdog.daemon.wiring.RunOptions;
+import org.pgwatchdog.database.service.UnitRequests;
+import org.pgwatchdog.lifecheck.detect.ProcessSight;
+import org.pgwatchdog.lifecheck.probe.LocalPgpoolProbe;
+import org.pgwatchdog.session.LoginLine;
+import org.pgwatchdog.session.LoginTarget;
+import org.pgwatchdog.session.PgSession;
+import org.pgwatchdog.session.SessionException;
+
+/// Carries out `clear_memqcache_on_escalation`. A Pgpool-II does not see the writes that pass through another one, so its query cache
+/// becomes stale when its node ceases to be the leader. The cache is emptied at that time, when it delays no client. A file in
+/// `state_dir` names the process that has served the leader's clients, so that a restart of the daemon does not lose that fact. Thread-safe.
+public final class QueryCache {
+    private static final String CODE = "QUERY_CACHE";
+
+    /// How long a takeover waits for PCP.
+    private static final Duration TAKEOVER = Duration.ofMillis(500);
+
+    private static final Duration ANSWER = Duration.ofSeconds(3);
+    private static final Duration RESTART = Duration.ofSeconds(20);
+    private static final long NONE = 0;
+    private static final int FILE_BYTES_MAX = 32;
+
+    private final Supplier<WatchdogSettings> settings;
+    private final RunOptions options;
+    private final NoticeLog notices;
+    private final Path file;
+
+    /// The process ID of the Pgpool-II whose cache has served the leader's clients.
+    private volatile long usedBy;
+
+    private volatile boolean hasStoodBy;
+
+    // Only the running review uses these.
+    private long stored;
+    private boolean hasTried;
+
+    public QueryCache(Supplier<WatchdogSettings> settings, RunOptions options, NoticeLog notices) {
+        this.settings = settings;
+        this.options = options;
+        this.notices = notices;
+        WatchdogSettings now = settings.get();
+        this.file =
+                now.control()
+                        .stateDirectory()
+                        .resolve("pgwatchdog-query-cache-" + now.cluster().localAddress().wdPort());
+        this.stored = read(file);
+        this.usedBy = stored;
+    }
+
+    /// Empties the cache once more if that is quick, because clients may have connected to this host directly. Warns if it may be stale.
+    public void beforeTakeover() {
+        if (!settings.get().clearsQueryCache()) {
+            return;
+        }
+        long pid = pid();
+        boolean isStale = hasStoodBy && pid != NONE && pid == usedBy;
+        usedBy = pid;
+        hasStoodBy = false;
+        if (!isDone(invalidate(TAKEOVER)) && isStale) {
+            notices.tell(
+                    CODE,
+                    NoticeLevel.WARN,
+                    "the query cache of Pgpool-II could not be emptied, so clients may read rows that have been changed; restart Pgpool-II on this host");
+        }
+    }
+
+    /// Returns at once.
+    ///
+    /// @param leader whether this node is the leader; empty during an election
+    /// @param mayRestart false in maintenance mode and during a pause
+    public void update(Optional<Boolean> leader, boolean mayRestart) {
+        if (settings.get().clearsQueryCache() && leader.isPresent()) {
+            hasStoodBy |= !leader.get();
+            boolean _ = Task.tryRun("query-cache", 1, () -> review(leader.get(), mayRestart));
+        }
+    }
+
+    private synchronized void review(boolean leads, boolean mayRestart) {
+        long pid = pid();
+        if (leads) {
+            usedBy = pid;
+            hasTried = false;
+        } else if (pid != NONE && pid == usedBy && !hasTried) {
+            hasTried = mayRestart;
+            if (empty(mayRestart) && hasStoodBy) {
+                usedBy = NONE;
+            }
+        }
+        store(usedBy);
+    }
+
+    private boolean empty(boolean mayRestart) {
+        PcpOutcome<PcpAccepted> request = invalidate(ANSWER);
+        if (isDone(request)) {
+            sendQuery();
+            notices.tell(CODE, NoticeLevel.INFO, "the query cache of Pgpool-II has been emptied");
+            return true;
+        }
+        if (!mayRestart || !hasStoodBy) {
+            return false;
+        }
+        boolean restarted =
+                UnitRequests.send("pgpool restart", RESTART)
+                        .filter(CommandOutcome::succeeded)
+                        .isPresent();
+        notices.tell(
+                CODE,
+                restarted ? NoticeLevel.INFO : NoticeLevel.WARN,
+                restarted
+                        ? "Pgpool-II has been restarted to empty its query cache"
+                        : "the query cache of Pgpool-II could not be emptied ("
+                                + request.line()
+                                + "); restart Pgpool-II before this node becomes the leader again");
+        return restarted;
+    }
+
+    private PcpOutcome<PcpAccepted> invalidate(Duration limit) {
+        WatchdogSettings now = settings.get();
+        return now.bridge().pcpUser().isEmpty()
+                ? new PcpOutcome.Denied<>("bridge_pcp_user is not set")
+                : LifecheckWiring.pcpOf(now.bridge(), options.pcpPassfile(), limit)
+                        .invalidateQueryCache();
+    }
+
+    private static boolean isDone(PcpOutcome<PcpAccepted> outcome) {
+        return outcome instanceof PcpOutcome.Done<PcpAccepted>;
+    }
+
+    /// Pgpool-II empties the cache only after the next query, and may answer that one from the cache.
+    private void sendQuery() {
+        WatchdogSettings now = settings.get();
+        Login login =
+                BackendTargets.of(
+                                now.bridge(),
+                                new DatabaseDriver.Secrets(
+                                        options.keyFile(), options.pcpPassfile()))
+                        .replication();
+        var target =
+                new LoginTarget(
+                        LifecheckWiring.localOf(now).host(),
+                        now.local().port(),
+                        login.database(),
+                        login.user(),
+                        login.password(),
+                        "pgwatchdog");
+        try (var line = new LoginLine("query-cache", target, LoginTarget.Limits.of(ANSWER));
+                PgSession session = line.open()) {
+            session.ask("SELECT 1", ANSWER);
+        } catch (SessionException e) {
+            notices.tell(
+                    CODE,
+                    NoticeLevel.WARN,
+                    "Pgpool-II may answer its next query from the old query cache, because sr_check_user cannot send one: "
+                            + e.getMessage());
+        }
+    }
+
+    private long pid() {
+        return new LocalPgpoolProbe(LifecheckWiring.localOf(settings.get())).process()
+                        instanceof ProcessSight.Running(long pid)
+                ? pid
+                : NONE;
+    }
+
+    private static long read(Path file) {
+        try {
+            return Long.parseLong(
+                    new String(OwnFiles.read(file, FILE_BYTES_MAX), StandardCharsets.UTF_8)
+                            .strip());
+        } catch (IOException | NumberFormatException _) {
+            return NONE;
+        }
+    }
+
+    private void store(long pid) {
+        if (pid != stored) {
+            stored = pid;
+            try {
+                OwnFiles.replace(file, pid + "\n");
+            } catch (IOException e) {
+                notices.tell(CODE, NoticeLevel.WARN, "cannot write " + file + ": " + e);
+            }
+        }
+    }
+}
