@@ -2,6 +2,7 @@ package org.pgwatchdog.replication.epoch;
 
 import java.util.Collection;
 import java.util.Optional;
+import org.pgwatchdog.replication.membership.Members;
 import org.pgwatchdog.replication.rules.RecordCopy;
 import org.pgwatchdog.replication.rules.RecordCopy.Ballot;
 
@@ -34,8 +35,12 @@ public record FullCopy(Ballot promised, Ballot accepted, FullRecord record, bool
     /// The copy after this request. A node of an earlier release repeats an accepted proposal without the fields of format 3.
     ///
     /// No ballot can undo a forced change. Lost hosts that return are a majority of their own members, and learn higher ballots from refusals.
+    /// But a change that a removed host has forced is void, although a member may have stored it before it has learned of the removal.
     public FullCopy after(FullCopy request) {
-        if (!request.base().isBlank() && !request.record.members().descendsFrom(record.members())) {
+        Members proposed = request.record.members();
+        if (!request.base().isBlank()
+                && !proposed.descendsFrom(record.members())
+                && !proposed.disowns(record.members())) {
             return this;
         }
         RecordCopy next = base().after(request.base());

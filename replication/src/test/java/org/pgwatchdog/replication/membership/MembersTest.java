@@ -127,6 +127,16 @@ class MembersTest {
     }
 
     @Test
+    void aCopyWithAVoidChangeAcceptsTheClustersRecordAgain() {
+        FullCopy ofRemovedHost = proposal(7, THREE.forcedTo(List.of(2), RecoveryId.of(-1, 2), 1));
+        FullCopy ofCluster = proposal(8, THREE.dropping(2));
+
+        assertThat(ofRemovedHost.after(ofCluster)).isEqualTo(ofCluster);
+        assertThat(ofCluster.after(proposal(9, ofRemovedHost.record().members())))
+                .isEqualTo(ofCluster);
+    }
+
+    @Test
     void aForcedChangeCountsForHostsThatDoNotKnowItsHostYet() {
         Members forced =
                 THREE.adding("pg3", 5432, "backend3", "west")
