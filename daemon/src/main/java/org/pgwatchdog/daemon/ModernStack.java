@@ -257,10 +257,9 @@ final class ModernStack implements ProtocolStack {
         @Override
         public void heard(NodeId peer, PeerMessage message, PeerAside aside) {
             aside.stamp().ifPresent(clock::heard);
-            if (message instanceof PeerMessage.NodeInformation(var info)) {
+            highestTerm.accumulateAndGet(message.sendersTerm(), Math::max);
+            if (message instanceof PeerMessage.NodeInformation) {
                 peerReports.heard(peer, aside.vip());
-                info.extension()
-                        .ifPresent(said -> highestTerm.accumulateAndGet(said.term(), Math::max));
             }
         }
 

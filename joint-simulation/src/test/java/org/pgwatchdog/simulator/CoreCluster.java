@@ -193,10 +193,8 @@ public final class CoreCluster {
                 life = host.life().orElseThrow();
                 effects = drivers.apply(this);
             }
-            if (step.event()
-                    instanceof Event.MessageReceived(_, _, PeerMessage.NodeInformation(var info))) {
-                info.extension()
-                        .ifPresent(said -> highestTerm = Math.max(highestTerm, said.term()));
+            if (step.event() instanceof Event.MessageReceived(_, _, PeerMessage message)) {
+                highestTerm = Math.max(highestTerm, message.sendersTerm());
             }
             step.effects().orElseThrow().forEach(effects);
         }
