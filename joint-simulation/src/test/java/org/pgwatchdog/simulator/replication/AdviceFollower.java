@@ -62,17 +62,18 @@ record AdviceFollower(SimOperator operator) {
             return Optional.empty();
         }
         String remedy = daemon().trouble.remedy();
-        if (remedy.contains("pgwatchdog database copy")) {
-            return Optional.of(operator.copy());
-        }
+
         Matcher promote =
                 PROMOTE.matcher(
                         remedy
                                 + (daemon().world.cluster.leads(daemon())
                                         ? daemon().vacancy()
                                         : ""));
-        return promote.find()
-                ? Optional.of(operator.forcePromotion(backendFor(promote.group(1))))
+        if (promote.find()) {
+            return Optional.of(operator.forcePromotion(backendFor(promote.group(1))));
+        }
+        return remedy.contains("pgwatchdog database copy")
+                ? Optional.of(operator.copy())
                 : Optional.empty();
     }
 
@@ -86,6 +87,7 @@ record AdviceFollower(SimOperator operator) {
                         !daemon().host.members.isStored()
                                 || daemon().host.members.voters().contains(id))
                 .map(daemon().world.databases::get)
+                .filter(SimPostgres::answers)
                 .max(
                         Comparator.<SimPostgres>comparingInt(one -> one.branch.number)
                                 .thenComparingLong(one -> one.end))

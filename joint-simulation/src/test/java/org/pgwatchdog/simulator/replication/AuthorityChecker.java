@@ -19,6 +19,9 @@ final class AuthorityChecker {
     /// When each server was last the recorded primary.
     private final long[] recordedAt;
 
+    /// Whether a [SimOperator] has run `promote --force`.
+    boolean promotionWasForced;
+
     AuthorityChecker(World world) {
         this.world = world;
         this.recordedAt = new long[world.plan.size()];
@@ -36,7 +39,10 @@ final class AuthorityChecker {
     /// A leader has granted a permit that lasts until then.
     void permitted(int backend, long end) {
         ClusterRecord record = world.checker.lastRecord();
-        if (record.isInUse() && backend != record.primary() && !world.ledger.isSplit()) {
+        if (record.isInUse()
+                && backend != record.primary()
+                && !world.ledger.isSplit()
+                && !isForcedPast(record, backend)) {
             if (newerCopies().anyMatch(copy -> copy.base().primary() == backend)) {
                 recordedAt[backend] = world.now();
             } else if (end > recordedAt[backend] + OVERLAP) {
@@ -44,6 +50,13 @@ final class AuthorityChecker {
                         UNRECORDED_PERMIT, "backend " + backend + ", " + record);
             }
         }
+    }
+
+    /// Without stored members, `promote --force` also works while the record cannot be written.
+    private boolean isForcedPast(ClusterRecord record, int backend) {
+        return promotionWasForced
+                && !world.checker.lastMembers().isStored()
+                && world.databases.get(backend).branch.number > record.timeline();
     }
 
     /// This server acknowledges the first commit of its timeline.

@@ -110,6 +110,7 @@ record SimOperator(MemberRun members, SimDaemon daemon) {
                                 .filter(id -> world().databases.get(id).answers())
                                 .toList();
         world().checker.acceptsLossBeyond(kept.stream().map(world().databases::get).toList());
+        world().authority.promotionWasForced = true;
         world().ledger.abandonBeyond(kept, daemon.host.members.recoveries());
         return carryOut(
                 "promote " + successor,

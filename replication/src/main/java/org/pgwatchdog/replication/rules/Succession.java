@@ -802,14 +802,19 @@ public final class Succession {
                                 .or(() -> replacement.objection(furthest));
         return ambiguity(latest)
                 .or(() -> risk.map(this::waitFor))
-                .orElseGet(() -> withChoice(successor(view, latest, furthest), furthest, standbys));
+                .orElseGet(() ->
+                        withChoice(
+                                successor(view, latest, furthest),
+                                furthest,
+                                Stream.concat(all.stream(), strays.stream())));
     }
 
     /// Adds the advice to choose another server if the failover waits for WAL that only a server without a vote has.
-    private Step withChoice(Step step, Report furthest, List<Report> standbys) {
+    private Step withChoice(Step step, Report furthest, Stream<Report> servers) {
         return step instanceof Step.Wait
                         && !admitted.test(furthest.backend())
-                        && standbys.stream().anyMatch(this::isFit)
+                        && servers.anyMatch(
+                                one -> one.is(State.STANDBY) && admitted.test(one.backend()))
                 ? waitFor(
                         Obstacle.divergedHistories(
                                 "backend "
