@@ -446,7 +446,10 @@ public final class LocalServer implements ServerControl {
                 : log.lastError(logged)
                         .or(() -> new CollectedLog(data).lastError(begun))
                         .or(this::startupError)
-                        .or(() -> Optional.of(ProgramFailure.reasonOf(outcome)));
+                        .or(() ->
+                                Optional.of(
+                                        ServerLog.unwritable(logged)
+                                                + ProgramFailure.reasonOf(outcome)));
     }
 
     /// Removes what only the start needed, whoever has started the server. It must be running.

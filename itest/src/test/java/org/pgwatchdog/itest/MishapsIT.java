@@ -222,9 +222,12 @@ class MishapsIT {
                 HOST,
                 "pg_createcluster 15 archive -- --no-sync; systemctl daemon-reload; systemctl start postgresql@15-archive");
 
+        String rules = "/etc/postgresql/15/main/pg_hba.conf";
+        cluster.sh(HOST, "echo 'host shop clerk 198.51.100.0/24 scram-sha-256' >>" + rules);
+
         assertThat(cluster.sh(HOST, "pgwatchdog setup --update-access --dry-run 2>&1"))
-                .doesNotContain("15/archive");
-        cluster.sh(HOST, "pg_dropcluster --stop 15 archive");
+                .contains("pool_hba.conf");
+        cluster.sh(HOST, "sed -i '$d' " + rules + "; pg_dropcluster --stop 15 archive");
     }
 
     @Test
@@ -236,7 +239,9 @@ class MishapsIT {
                 "mv %1$s %1$s.1; install -m 640 /dev/null %1$s; systemctl stop postgresql@15-main"
                         .formatted(log));
 
-        awaitOutput("pgwatchdog status --json || :", "(?s).*main.log: Permission denied.*");
+        awaitOutput(
+                "pgwatchdog status --json || :",
+                "(?s).*main.log is not writable.*Could not open logfile.*");
 
         cluster.sh(HOST, "chown postgres " + log);
         cluster.awaitCluster(0);

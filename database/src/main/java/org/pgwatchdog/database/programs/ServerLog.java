@@ -78,6 +78,17 @@ public final class ServerLog {
         }
     }
 
+    /// Names a file that a start could not open; empty if there is none.
+    ///
+    /// @param files an earlier result of [#lengths]
+    public static String unwritable(Map<Path, Long> files) {
+        return files.keySet().stream()
+                .filter(file -> Files.exists(file) && !Files.isWritable(file))
+                .findFirst()
+                .map(file -> "the log file " + file + " is not writable for PostgreSQL's user; ")
+                .orElse("");
+    }
+
     /// The last error that ended a process of the server.
     ///
     /// @param since an earlier result of [#lengths]
