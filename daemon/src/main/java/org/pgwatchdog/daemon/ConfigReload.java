@@ -16,6 +16,8 @@ import org.pgwatchdog.daemon.wiring.RunOptions;
 import org.pgwatchdog.daemon.wiring.StartupFailure;
 import org.pgwatchdog.daemon.wiring.VipWiring;
 import org.pgwatchdog.vip.ConfigProblem;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// Reloads the configuration: checks all of it first, then applies the changes that are possible at run time and
 /// reports those that need a restart. One reload at a time.
@@ -28,6 +30,7 @@ record ConfigReload(
         Supplier<WatchdogSettings> current,
         BiConsumer<WatchdogSettings, VipWiring> take,
         MemberInstaller members) {
+    private static final Logger LOG = LoggerFactory.getLogger(ConfigReload.class);
     private static final String CODE = "RELOAD";
 
     /// Reloads and returns a summary for the operator. Blocks while the files are read.
@@ -77,6 +80,7 @@ record ConfigReload(
             return refuse(fatal);
         }
         take.accept(diff.settings(), wiring);
+        LOG.debug("reloaded the configuration files={}", options.files());
         FallbackConfiguration.ofService(options.files(), options.nodeId())
                 .ifPresent(FallbackConfiguration::store);
         notices.resolve(NoticeLog.CONFIGURATION_INVALID, "the configuration files are valid again");
