@@ -1,6 +1,7 @@
 package org.pgwatchdog.tools.setup;
 
 import java.io.IOException;
+import java.net.UnknownHostException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -23,6 +24,7 @@ import org.pgwatchdog.replication.ConfigurationCopy;
 import org.pgwatchdog.replication.Prerequisites;
 import org.pgwatchdog.replication.PrimaryComparison;
 import org.pgwatchdog.replication.ReplicationPlan;
+import org.pgwatchdog.session.HostNames;
 
 /// What the PostgreSQL of this host lacks for `manage_replication`, as one list, and the changes that `--edit-postgresql` makes.
 final class PostgresChanges {
@@ -68,8 +70,40 @@ final class PostgresChanges {
             report.add(
                     "no PostgreSQL was checked: no backend with a backend_data_directory<N> is on this host");
         }
+        if (!servers.isEmpty()) {
+            checkNames(settings.storesMembers());
+        }
         for (Map.Entry<Integer, LocalServer> server : servers.entrySet()) {
             lookAsOwner(server.getKey(), server.getValue(), withPassword(roles));
+        }
+    }
+
+    /// pg_hba.conf gets no rules for a host without an address. With stored members, the daemon adds them when the name returns.
+    private void checkNames(boolean storesMembers) throws SetupRefusal {
+        for (ReplicationPlan.Member member : plan.members()) {
+            if (member.host().startsWith("/") || resolves(member.host())) {
+                continue;
+            }
+            String problem =
+                    "the host name "
+                            + member.host()
+                            + " cannot be resolved, so pg_hba.conf gets no rules for that host";
+            if (request.editsPostgres() && !storesMembers) {
+                throw new SetupRefusal(
+                        problem + ". Correct the name, or add it to DNS or /etc/hosts");
+            }
+            report.warn(
+                    problem
+                            + ". If it is gone, run on a member: pgwatchdog node remove "
+                            + member.host());
+        }
+    }
+
+    private static boolean resolves(String host) {
+        try {
+            return !HostNames.resolve(host, COMPARISON_MAX).isEmpty();
+        } catch (UnknownHostException _) {
+            return false;
         }
     }
 
