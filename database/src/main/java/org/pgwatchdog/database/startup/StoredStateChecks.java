@@ -27,13 +27,18 @@ record StoredStateChecks(DataDirectory data, TrialConfiguration trial) {
 
     private static final int OWN_LIMIT_OF_ORIGINS_SINCE = 18;
 
+    /// Since this release, a logical slot also works with `wal_level = replica`.
+    private static final int LOGICAL_ON_DEMAND_SINCE = 19;
+
     private record Slot(String name, boolean logical) {}
 
     /// Why the server would not start; empty if the configuration fits the files.
     Optional<String> startupError() throws IOException {
         List<Slot> slots = persistentSlots();
         Optional<Slot> logical = slots.stream().filter(Slot::logical).findFirst();
-        if (logical.isPresent() && !trial.value("wal_level").orElse("logical").equals("logical")) {
+        if (logical.isPresent()
+                && data.version() < LOGICAL_ON_DEMAND_SINCE
+                && !trial.value("wal_level").orElse("logical").equals("logical")) {
             return Optional.of(
                     "the logical replication slot \""
                             + logical.get().name()

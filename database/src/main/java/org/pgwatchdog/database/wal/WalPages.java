@@ -12,7 +12,7 @@ import org.pgwatchdog.database.TimelineHistory;
 import org.pgwatchdog.database.WalPosition;
 import org.pgwatchdog.database.files.Disk;
 
-/// Reads the WAL pages along the history of one timeline. The layout of their headers is the same from PostgreSQL 9.5 to 18. Only
+/// Reads the WAL pages along the history of one timeline. The layout of their headers is the same from PostgreSQL 9.5 to 19, except for one flag. Only
 /// one thread may use an instance.
 final class WalPages implements AutoCloseable {
     private static final int FLAGS = 2;
@@ -22,7 +22,14 @@ final class WalPages implements AutoCloseable {
     private static final int SHORT_HEADER = 24;
     private static final int LONG_HEADER = 40;
     private static final int CONTINUES_RECORD = 1;
+
+    /// `XLP_FIRST_IS_OVERWRITE_CONTRECORD`. Up to PostgreSQL 18, the other value marks nearly every page.
     private static final int ABANDONS_RECORD = 8;
+
+    private static final int ABANDONS_RECORD_SINCE_19 = 4;
+
+    /// `XLOG_PAGE_MAGIC` of PostgreSQL 18.
+    private static final int MAGIC_18 = 0xD118;
 
     /// The search for the last page examines every page in this many bytes after a gap, and then one page at each such distance.
     private static final int WINDOW = 1 << 20;
@@ -60,7 +67,9 @@ final class WalPages implements AutoCloseable {
 
         /// Whether a crash has left the preceding record incomplete, and the WAL continues here without it.
         boolean abandonsRecord() {
-            return (bytes.getShort(FLAGS) & ABANDONS_RECORD) != 0;
+            boolean isLater = Short.toUnsignedInt(bytes.getShort(0)) > MAGIC_18;
+            return (bytes.getShort(FLAGS) & (isLater ? ABANDONS_RECORD_SINCE_19 : ABANDONS_RECORD))
+                    != 0;
         }
     }
 

@@ -111,10 +111,11 @@ public record HarmfulValues(Settings settings, int servers) {
                 : Optional.of("PostgreSQL could not write to its log_directory " + directory);
     }
 
-    /// The standbys of early minor releases of PostgreSQL 17 exit in this case.
+    /// The standbys of early minor releases of PostgreSQL 17 exit in this case. Since 19, `wal_level = replica` is sufficient.
     private Optional<String> ofSlotSynchronization() throws IOException {
         return settings.get("sync_replication_slots").equals("on")
                         && !settings.get("wal_level").equals("logical")
+                        && settings.get("server_version_num").compareTo("190000") < 0
                 ? Optional.of("sync_replication_slots = on requires wal_level = logical")
                 : Optional.empty();
     }

@@ -124,7 +124,7 @@ public final class StatusQueries {
                 """
                 (SELECT string_agg(DISTINCT CASE
                     WHEN backend_type = 'startup' THEN CASE WHEN wait_event_type IN ('Lock', 'BufferPin')
-                      OR wait_event LIKE 'RecoveryConflict%' THEN 'REPLAY_BLOCKED' END
+                      OR wait_event = 'BufferCleanup' OR wait_event LIKE 'RecoveryConflict%' THEN 'REPLAY_BLOCKED' END
                     WHEN standby THEN NULL
                     WHEN lower(wait_event) IN ('walwrite', 'walwritelock', 'walsync', 'walinitwrite', 'walinitsync') THEN 'WRITING_WAL'
                     WHEN wait_event = 'SyncRep' AND state_change < now() - interval '2 s' THEN 'COMMITS_WAIT' END, ',')
