@@ -148,10 +148,10 @@ final class StandbySupervisor implements AutoCloseable {
                     backend,
                     "replication_rebuild_command is not set on host " + database.member().host());
         }
-        if (databases.plan().members().size() == 1) {
+        if (databases.roster().members().dependsOnlyOn(backend)) {
             return Reply.failed(
                     backend,
-                    "the cluster has no other server that this one could follow; restore a backup as in \"Point-in-time recovery\" in docs/operate/backup.md");
+                    "no other server can become the primary from which this one could be copied; restore a backup as in \"Point-in-time recovery\" in docs/operate/backup.md");
         }
         requested = request;
         order(Upkeep.Order.COPY);

@@ -161,6 +161,11 @@ public record Members(long generation, int nextId, List<String> recoveries, List
         return next(all.stream().map(one -> ids.contains(one.id()) ? one.withLostAt(0) : one));
     }
 
+    /// Whether no other member has a vote, so that no other server can be the primary.
+    public boolean dependsOnlyOn(int id) {
+        return isStored() && voters().equals(List.of(id)) && formerVoters().equals(List.of(id));
+    }
+
     /// Whether these members can decide for the cluster.
     public boolean isQuorum(Collection<Integer> ids) {
         return isMajorityOf(voters(), ids) && isMajorityOf(formerVoters(), ids);
