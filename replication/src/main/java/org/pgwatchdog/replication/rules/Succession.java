@@ -811,15 +811,23 @@ public final class Succession {
 
     /// Adds the advice to choose another server if the failover waits for WAL that only a server without a vote has.
     private Step withChoice(Step step, Report furthest, Stream<Report> servers) {
-        return step instanceof Step.Wait
-                        && !admitted.test(furthest.backend())
-                        && servers.anyMatch(
-                                one -> one.is(State.STANDBY) && admitted.test(one.backend()))
+        List<Report> voting =
+                servers.filter(one -> one.is(State.STANDBY) && admitted.test(one.backend()))
+                        .toList();
+        String problems =
+                voting.stream()
+                        .flatMap(one ->
+                                objection(one)
+                                        .map(why -> " (backend " + one.backend() + ": " + why + ")")
+                                        .stream())
+                        .collect(Collectors.joining());
+        return step instanceof Step.Wait && !admitted.test(furthest.backend()) && !voting.isEmpty()
                 ? waitFor(
                         Obstacle.divergedHistories(
                                 "backend "
                                         + furthest.backend()
-                                        + " has WAL that the voting members at the active site cannot fetch"))
+                                        + " has WAL that the voting members at the active site cannot fetch"
+                                        + problems))
                 : step;
     }
 
