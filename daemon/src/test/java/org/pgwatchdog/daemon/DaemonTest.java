@@ -168,6 +168,27 @@ class DaemonTest {
     }
 
     @Test
+    void aHeldAddressIsReleasedByTheCommandThatBelongsToItsEscalation() throws Exception {
+        Path ran = directory.resolve("ran");
+        extra = "wd_escalation_command = 'true'\nwd_de_escalation_command = 'touch " + ran + "'\n";
+        Daemon zero = started(0);
+        extra = "";
+        started(1);
+        await().atMost(LIMIT)
+                .until(() -> status(0).getAsJsonObject("vip").get("held").getAsBoolean());
+        Files.writeString(
+                config(0),
+                "wd_escalation_command = ''\nwd_de_escalation_command = 'true'\n",
+                java.nio.file.StandardOpenOption.APPEND);
+
+        assertThat(ask(0, new ControlRequest.Reload()).done()).isTrue();
+        zero.stop("test");
+
+        assertThat(zero.await()).isZero();
+        assertThat(ran).exists();
+    }
+
+    @Test
     void dumpWritesTheFlightRecorder() throws Exception {
         started(0);
         ControlAnswer answer = ask(0, new ControlRequest.Dump());

@@ -117,11 +117,16 @@ public final class EscalationSequence {
         return down(limit, this);
     }
 
-    /// The same with the command and its time limit from a later configuration.
+    /// The same with the command and its time limit from a later configuration. The former command stays if it may be needed to undo
+    /// what the former `wd_escalation_command` has done.
     public VipOutcome down(Duration limit, EscalationSequence later) {
+        boolean undoes =
+                !onDown.isEmpty()
+                        && (later.onDown.isEmpty() || !later.onUp.text().equals(onUp.text()));
+        EscalationCommand command = undoes ? onDown : later.onDown;
         var budget = new TimeBudget(limit);
         escalation.stop();
-        boolean done = later.onDown.run(address, atMostHalf(later.commandTimeout, limit)).isEmpty();
+        boolean done = command.run(address, atMostHalf(later.commandTimeout, limit)).isEmpty();
         VipOutcome outcome = vip.release(budget.remaining());
         return done ? outcome : outcome.noting(onDown.key() + " failed");
     }
