@@ -44,6 +44,7 @@ class PoolDutiesIT {
                             .formatted(OWN_FILE));
         }
         cluster.awaitCluster(0);
+        cluster.sql(0, RowWriter.SCHEMA);
         cluster.sql(
                 0, "CREATE TABLE account AS SELECT 100 AS balance; GRANT ALL ON account TO app");
     }

@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Optional;
 import java.util.function.Supplier;
 import org.pgwatchdog.bridge.conf.WatchdogSettings;
 import org.pgwatchdog.bridge.health.Login;
@@ -13,6 +12,8 @@ import org.pgwatchdog.bridge.pcp.PcpOutcome;
 import org.pgwatchdog.command.CommandOutcome;
 import org.pgwatchdog.command.time.Task;
 import org.pgwatchdog.core.effect.NoticeLevel;
+import org.pgwatchdog.core.model.ClusterSnapshot;
+import org.pgwatchdog.core.model.WatchdogState;
 import org.pgwatchdog.daemon.bridge.BackendTargets;
 import org.pgwatchdog.daemon.bridge.DatabaseDriver;
 import org.pgwatchdog.daemon.files.OwnFiles;
@@ -36,6 +37,9 @@ public final class QueryCache {
     /// How long a takeover waits for PCP.
     private static final Duration TAKEOVER = Duration.ofMillis(500);
 
+    /// After this time in one state, a handover has ended.
+    private static final Duration SETTLED = Duration.ofSeconds(3);
+
     private static final Duration ANSWER = Duration.ofSeconds(3);
     private static final Duration RESTART = Duration.ofSeconds(20);
     private static final long NONE = 0;
@@ -49,11 +53,11 @@ public final class QueryCache {
     /// The process ID of the Pgpool-II whose cache has served the leader's clients.
     private volatile long usedBy;
 
-    private volatile boolean hasStoodBy;
+    private volatile boolean standsBy;
 
     // Only the running review uses these.
     private long stored;
-    private boolean hasTried;
+    private boolean hasTriedRestart;
 
     public QueryCache(Supplier<WatchdogSettings> settings, RunOptions options, NoticeLog notices) {
         this.settings = settings;
@@ -70,46 +74,53 @@ public final class QueryCache {
 
     /// Empties the cache once more if that is quick, because clients may have connected to this host directly. Warns if it may be stale.
     public void beforeTakeover() {
+        standsBy = false;
         if (!settings.get().clearsQueryCache()) {
             return;
         }
         long pid = pid();
-        boolean isStale = hasStoodBy && pid != NONE && pid == usedBy;
+        boolean mayBeStale = pid == NONE || pid == usedBy;
         usedBy = pid;
-        hasStoodBy = false;
-        if (!isDone(invalidate(TAKEOVER)) && isStale) {
+        if (!isDone(invalidate(TAKEOVER)) && mayBeStale) {
             notices.tell(
                     CODE,
                     NoticeLevel.WARN,
-                    "the query cache of Pgpool-II could not be emptied, so clients may read rows that have been changed; restart Pgpool-II on this host");
+                    "the query cache of Pgpool-II could not be emptied, so clients may read rows that have been changed through another host; restart Pgpool-II on this host");
         }
     }
 
     /// Returns at once.
     ///
-    /// @param leader whether this node is the leader; empty during an election
     /// @param mayRestart false in maintenance mode and during a pause
-    public void update(Optional<Boolean> leader, boolean mayRestart) {
-        if (settings.get().clearsQueryCache() && leader.isPresent()) {
-            hasStoodBy |= !leader.get();
-            boolean _ = Task.tryRun("query-cache", 1, () -> review(leader.get(), mayRestart));
+    public void update(ClusterSnapshot cluster, boolean mayRestart) {
+        boolean isSettled = cluster.localNode().inState().compareTo(SETTLED) >= 0;
+        boolean serves = isSettled && cluster.escalated();
+        standsBy =
+                isSettled
+                        && !cluster.escalated()
+                        && cluster.localNode().state() == WatchdogState.STANDBY;
+        if (settings.get().clearsQueryCache()) {
+            boolean _ = Task.tryRun("query-cache", 1, () -> review(serves, mayRestart));
         }
     }
 
-    private synchronized void review(boolean leads, boolean mayRestart) {
+    private synchronized void review(boolean serves, boolean mayRestart) {
         long pid = pid();
-        if (leads) {
+        if (serves) {
             usedBy = pid;
-            hasTried = false;
-        } else if (pid != NONE && pid == usedBy && !hasTried) {
-            hasTried = mayRestart;
-            if (empty(mayRestart) && hasStoodBy) {
-                usedBy = NONE;
-            }
+            hasTriedRestart = false;
+        } else if (standsBy
+                && pid != NONE
+                && pid == usedBy
+                && !hasTriedRestart
+                && empty(mayRestart)
+                && standsBy) {
+            usedBy = NONE;
         }
         store(usedBy);
     }
 
+    /// A failure of PCP is no reason for a restart, and the next review tries again.
     private boolean empty(boolean mayRestart) {
         PcpOutcome<PcpAccepted> request = invalidate(ANSWER);
         if (isDone(request)) {
@@ -117,13 +128,14 @@ public final class QueryCache {
             notices.tell(CODE, NoticeLevel.INFO, "the query cache of Pgpool-II has been emptied");
             return true;
         }
-        if (!mayRestart || !hasStoodBy) {
+        if (!(request instanceof PcpOutcome.Refused<PcpAccepted>) || !mayRestart || !standsBy) {
             return false;
         }
         boolean restarted =
                 UnitRequests.send("pgpool restart", RESTART)
                         .filter(CommandOutcome::succeeded)
                         .isPresent();
+        hasTriedRestart = !restarted;
         notices.tell(
                 CODE,
                 restarted ? NoticeLevel.INFO : NoticeLevel.WARN,
@@ -138,7 +150,7 @@ public final class QueryCache {
     private PcpOutcome<PcpAccepted> invalidate(Duration limit) {
         WatchdogSettings now = settings.get();
         return now.bridge().pcpUser().isEmpty()
-                ? new PcpOutcome.Denied<>("bridge_pcp_user is not set")
+                ? new PcpOutcome.Refused<>("bridge_pcp_user is not set", "")
                 : LifecheckWiring.pcpOf(now.bridge(), options.pcpPassfile(), limit)
                         .invalidateQueryCache();
     }

@@ -113,7 +113,7 @@ public final class RoleWatch implements AutoCloseable {
                 !cluster.paused()
                         && node.replication().filter(one -> one.maintenance().isOn()).isEmpty();
         pool.update(automatic);
-        cache.update(cluster.leader().map(cluster.local()::equals), automatic);
+        cache.update(cluster, automatic);
         boolean mayMove = automatic && cluster.quorum().permitsEscalation();
         placements.values().forEach(one -> one.review(cluster, mayMove));
         leader.observe(cluster, leads, mayMove, findings);
