@@ -236,7 +236,7 @@ class MishapsIT {
         String log = "/var/log/postgresql/postgresql-15-main.log";
         cluster.sh(
                 HOST,
-                "mv %1$s %1$s.1; install -m 640 /dev/null %1$s; systemctl stop postgresql@15-main"
+                "mv %1$s %1$s.1; install -m 640 /dev/null %1$s; systemctl kill -s KILL postgresql@15-main"
                         .formatted(log));
 
         awaitOutput(
