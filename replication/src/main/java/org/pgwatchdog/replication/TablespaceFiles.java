@@ -50,7 +50,7 @@ record TablespaceFiles(ReplicationPlan plan, ReplicationPlan.Member own, Path da
                                 .flatMap(name -> missingIn(name).stream())
                                 .findFirst())
                 .map(file ->
-                        FindingKind.DISK_BROKEN.onBackend(
+                        FindingKind.SERVER_CANNOT_SERVE.onBackend(
                                 backend,
                                 "backend "
                                         + backend

@@ -150,7 +150,7 @@ final class ServerReadinessTest {
             assertThat(standby.check(VIEW, CLIENTS, true))
                     .singleElement()
                     .satisfies(one -> {
-                        assertThat(one.kind()).isEqualTo(FindingKind.DISK_BROKEN);
+                        assertThat(one.kind()).isEqualTo(FindingKind.SERVER_CANNOT_SERVE);
                         assertThat(one.trouble().toString())
                                 .contains("lacks the file pg_tblspc/", "database copy 1");
                     });
