@@ -35,8 +35,16 @@ record AdviceFollower(SimOperator operator) {
         return aboutSites()
                 .or(this::aboutServers)
                 .map(this::await)
+                .map(this::followRefusal)
                 .filter(String::isEmpty)
                 .isPresent();
+    }
+
+    /// `promote --force` can itself demand the choice of a server.
+    private String followRefusal(String failure) {
+        return failure.contains("promote --force --to BACKEND") && daemon().isAlive()
+                ? await(operator.forcePromotion(backendFor("BACKEND")))
+                : failure;
     }
 
     private Optional<CompletableFuture<String>> aboutSites() {

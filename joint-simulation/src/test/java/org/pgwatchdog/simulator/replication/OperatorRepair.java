@@ -30,7 +30,11 @@ record OperatorRepair(MemberRun members) {
             if (round == ROUNDS) {
                 throw new Checker.Complaint(STUCK, problem().orElse("it is not stable"));
             }
-            List<SimPostgres> writers = world().ledger.writers(2 * STEP);
+            // The former primary of a switchover has also acknowledged a commit recently.
+            List<SimPostgres> writers =
+                    world().ledger.writers(2 * STEP).stream()
+                            .filter(SimPostgres::isPrimary)
+                            .toList();
             if (writers.size() > 1 && !isConflictReported()) {
                 throw new Checker.Complaint(
                         UNREPORTED_CONFLICT,
