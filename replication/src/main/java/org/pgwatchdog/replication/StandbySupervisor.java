@@ -9,6 +9,7 @@ import org.pgwatchdog.command.scheduling.Scheduler;
 import org.pgwatchdog.command.time.PeriodicWatch;
 import org.pgwatchdog.replication.archive.ArchiveBacklog;
 import org.pgwatchdog.replication.archive.InheritedWal;
+import org.pgwatchdog.replication.report.WalEnd;
 import org.pgwatchdog.replication.rules.ClusterRecord;
 import org.pgwatchdog.replication.rules.ClusterView;
 import org.pgwatchdog.replication.rules.Details;
@@ -310,10 +311,16 @@ final class StandbySupervisor implements AutoCloseable {
         Trouble result = Trouble.NONE;
         rewinds = step == Upkeep.Step.REWIND;
         try {
-            if ((rewinds || step == Upkeep.Step.FOLLOW) && database.local().isPresent()) {
+            boolean copiesUnasked = step == Upkeep.Step.COPY && upkeep.order() != Upkeep.Order.COPY;
+            boolean discardsWal =
+                    rewinds
+                            || (copiesUnasked
+                                    && basis.own().timeline() > 0
+                                    && !WalEnd.isUnknown(basis.own()));
+            if ((discardsWal || step == Upkeep.Step.FOLLOW) && database.local().isPresent()) {
                 returning.requireCommonWal(basis);
             }
-            if (rewinds || (step == Upkeep.Step.COPY && upkeep.order() != Upkeep.Order.COPY)) {
+            if (rewinds || copiesUnasked) {
                 requireNoLoss(basis);
             }
             if (rewinds) {
