@@ -124,8 +124,19 @@ final class MemberExchange {
         questions.forEach(question ->
                 question.await(time.remaining())
                         .flatMap(answer -> answer)
-                        .filter(own::conflictsWith)
-                        .ifPresent(this::learn));
+                        .ifPresent(answer -> compareWithExpelled(own, answer)));
+    }
+
+    /// A cluster that still lists one of these members will ask it, and then yields.
+    private void compareWithExpelled(Members own, Members other) {
+        if (own.conflictsWith(other)) {
+            learn(other);
+        } else if (other.isStored()
+                && !other.recoveries().equals(own.recoveries())
+                && other.ids(_ -> true).stream().noneMatch(own::has)) {
+            warn(
+                    "hosts that were declared lost still run, and each side has removed the other, so they are now separate clusters; stop one of them");
+        }
     }
 
     private Optional<Members> membersOf(Member host) {

@@ -22,6 +22,9 @@ final class AuthorityChecker {
     /// Whether a [SimOperator] has run `promote --force`.
     boolean promotionWasForced;
 
+    /// The server that the latest such command has named; negative if it has named none.
+    int forcedSuccessor = -1;
+
     AuthorityChecker(World world) {
         this.world = world;
         this.recordedAt = new long[world.plan.size()];

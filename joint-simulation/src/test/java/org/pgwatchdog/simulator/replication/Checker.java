@@ -136,10 +136,12 @@ final class Checker {
     void ordersPromotion(Report successor, Report primary) {
         chosen.add(successor.backend());
         Trouble.Code code = successor.trouble().code();
-        if (code == Trouble.Code.AHEAD_OF_PRIMARY
-                || code == Trouble.Code.SECOND_PRIMARY
-                || code == Trouble.Code.REWIND_REFUSED
-                || code == Trouble.Code.LOG_MISSING) {
+        boolean isForced = world.authority.forcedSuccessor == successor.backend();
+        if (!isForced
+                && (code == Trouble.Code.AHEAD_OF_PRIMARY
+                        || code == Trouble.Code.SECOND_PRIMARY
+                        || code == Trouble.Code.REWIND_REFUSED
+                        || code == Trouble.Code.LOG_MISSING)) {
             throw new Complaint(KNOWN_PROBLEM, "backend " + successor.backend() + ": " + code);
         }
         long loss =

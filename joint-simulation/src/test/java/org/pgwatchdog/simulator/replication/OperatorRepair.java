@@ -110,7 +110,14 @@ record OperatorRepair(MemberRun members) {
         }
         Members chosen = world().chance.pick(running).members;
         List<SimHost> others =
-                running.stream().filter(host -> host.members.conflictsWith(chosen)).toList();
+                running.stream()
+                        .filter(host ->
+                                host.members.conflictsWith(chosen)
+                                        || (host.members.isStored()
+                                                && chosen.isStored()
+                                                && host.members.ids(_ -> true).stream()
+                                                        .noneMatch(chosen::has)))
+                        .toList();
         for (SimHost host : others) {
             world().log("OPERATOR stops host " + host.id);
             MemberRun.retire(world(), world().databases.get(host.id));

@@ -31,6 +31,19 @@ final class OperatorScenariosTest extends ScenarioFixture {
     }
 
     @Test
+    void sitesThatKnowNoHostOfEachOtherAreReported() {
+        rehearse(() -> {
+            second.subList(1, 3).forEach(one -> type(first, it -> it.remove(one.id)));
+            forceSecondSite();
+            first.forEach(one -> type(second, it -> it.remove(one.id)));
+            type(second, it -> it.remove(second.getFirst().id));
+            run.pass(20_000);
+        });
+
+        assertThat(world.story).anyMatch(line -> line.contains("each side has removed the other"));
+    }
+
+    @Test
     void membersThatARemovedHostHasKeptYieldAndDoNotStopTheElections() {
         rehearse(() -> {
             type(first, it -> it.remove(second.getFirst().id));

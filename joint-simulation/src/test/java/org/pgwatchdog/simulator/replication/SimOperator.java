@@ -111,6 +111,7 @@ record SimOperator(MemberRun members, SimDaemon daemon) {
                                 .toList();
         world().checker.acceptsLossBeyond(kept.stream().map(world().databases::get).toList());
         world().authority.promotionWasForced = true;
+        world().authority.forcedSuccessor = successor;
         // The operator overrules any promotion whose result is unknown.
         world().databases.forEach(one -> world().checker.decidedOn(one.id));
         world().ledger.abandonBeyond(kept, daemon.host.members.recoveries());
