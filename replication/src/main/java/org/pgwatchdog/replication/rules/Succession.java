@@ -875,8 +875,18 @@ public final class Succession {
         return Stream.concat(all.stream(), strays.stream())
                 .filter(one -> one.is(State.STANDBY))
                 .findFirst()
-                .map(this::objectionToStandby)
+                .map(one ->
+                        strays.contains(one) && isRecordedPrimaryGone()
+                                ? Obstacle.divergedHistories(
+                                        cannotBePromoted(
+                                                one,
+                                                "its timeline has diverged from that of the last primary, which is no longer a member"))
+                                : objectionToStandby(one))
                 .orElse(Obstacle.of("no standby answers"));
+    }
+
+    private boolean isRecordedPrimaryGone() {
+        return record.isInUse() && !names.containsKey(record.primary());
     }
 
     private Obstacle objectionToStandby(Report one) {
