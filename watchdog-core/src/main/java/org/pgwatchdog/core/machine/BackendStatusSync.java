@@ -2,7 +2,6 @@ package org.pgwatchdog.core.machine;
 
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.TreeMap;
@@ -72,7 +71,7 @@ final class BackendStatusSync {
     private final CrossedReports crossing = new CrossedReports();
 
     /// The latest question of each built-in watchdog that this leader has yet to answer.
-    private final Map<NodeId, Integer> deferred = new TreeMap<>();
+    private final TreeMap<NodeId, Integer> deferred = new TreeMap<>();
 
     /// The standbys that have told this new leader what they know. A standby that follows this leader listens to no
     /// other, so its answer is its latest knowledge of earlier ones.
