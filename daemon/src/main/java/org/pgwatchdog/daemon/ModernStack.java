@@ -10,6 +10,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.pgwatchdog.bridge.conf.WatchdogSettings;
 import org.pgwatchdog.bridge.ipc.IpcServer;
 import org.pgwatchdog.command.DiskReserve;
+import org.pgwatchdog.core.Watchdog;
 import org.pgwatchdog.core.effect.Effect;
 import org.pgwatchdog.core.event.Event;
 import org.pgwatchdog.core.message.IpcReply;
@@ -104,7 +105,9 @@ final class ModernStack implements ProtocolStack {
                         settings,
                         HeartbeatDialect.modern(authentication, HeartbeatLayout.HOST_254),
                         this::offer);
-        Core<Event, Effect> core = Core.of(origin.newCore());
+        Watchdog watchdog = origin.newCore();
+        Core<Event, Effect> core =
+                Core.of(watchdog).afterEachStep(() -> highestTerm.set(watchdog.highestTerm()));
         EffectRouter router =
                 new EffectRouter(
                         parts.drivers(),
@@ -128,11 +131,7 @@ final class ModernStack implements ProtocolStack {
         return new PeerMesh.Callbacks(
                 this::offer,
                 parts.onFault(),
-                new OwnMetadata(
-                        parts.nodeHistory().clock(),
-                        parts.peerReports(),
-                        parts.pools(),
-                        highestTerm),
+                new OwnMetadata(parts.nodeHistory().clock(), parts.peerReports(), parts.pools()),
                 parts.nodeHistory().takeoverReport());
     }
 
@@ -241,11 +240,7 @@ final class ModernStack implements ProtocolStack {
 
     /// The additional fields of packets between pgwatchdog nodes: send times, whether the sender reaches the virtual IP,
     /// and whether its pgpool runs.
-    private record OwnMetadata(
-            HybridClock clock,
-            PeerVipReports peerReports,
-            PeerPoolReports pools,
-            AtomicLong highestTerm)
+    private record OwnMetadata(HybridClock clock, PeerVipReports peerReports, PeerPoolReports pools)
             implements PacketMetadata {
         @Override
         public PeerAside next() {
@@ -257,7 +252,7 @@ final class ModernStack implements ProtocolStack {
         @Override
         public void heard(NodeId peer, PeerMessage message, PeerAside aside) {
             aside.stamp().ifPresent(clock::heard);
-            highestTerm.accumulateAndGet(message.sendersTerm(), Math::max);
+
             if (message instanceof PeerMessage.NodeInformation) {
                 peerReports.heard(peer, aside.vip());
             }

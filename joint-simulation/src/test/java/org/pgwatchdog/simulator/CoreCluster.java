@@ -13,7 +13,6 @@ import org.jspecify.annotations.Nullable;
 import org.pgwatchdog.core.RecordedStep;
 import org.pgwatchdog.core.effect.Effect;
 import org.pgwatchdog.core.event.Event;
-import org.pgwatchdog.core.message.PeerMessage;
 import org.pgwatchdog.core.model.ClusterSnapshot;
 import org.pgwatchdog.core.model.MonotonicTime;
 import org.pgwatchdog.core.model.NodeAddress;
@@ -130,9 +129,7 @@ public final class CoreCluster {
                 new Node(
                         cluster.host(config.localId().value()),
                         SimulatedCore.with(rules).make(asInFiles(config), firstCommandId, memory));
-        if (memory instanceof VoterMemory.Remembered(var stored)) {
-            node.highestTerm = stored.term();
-        }
+
         return SimulatedCore.watched(node.core, node::stepped);
     }
 
@@ -181,7 +178,6 @@ public final class CoreCluster {
         private final SimulatedCore<Event, Effect, ClusterSnapshot> core;
         private @Nullable NodeLife life;
         private Consumer<Effect> effects = _ -> {};
-        private long highestTerm;
 
         private Node(SimHost host, SimulatedCore<Event, Effect, ClusterSnapshot> core) {
             this.host = host;
@@ -193,15 +189,13 @@ public final class CoreCluster {
                 life = host.life().orElseThrow();
                 effects = drivers.apply(this);
             }
-            if (step.event() instanceof Event.MessageReceived(_, _, PeerMessage message)) {
-                highestTerm = Math.max(highestTerm, message.sendersTerm());
-            }
+
             step.effects().orElseThrow().forEach(effects);
         }
 
-        /// The highest term that it has stored or heard of, as `ModernStack` tracks it.
+        /// The highest term that it has stored or heard of.
         public long highestTerm() {
-            return highestTerm;
+            return core.highestTerm();
         }
 
         private NodeLife life() {

@@ -24,6 +24,11 @@ import org.pgwatchdog.core.rules.SafetyRules;
 interface SimulatedCore<E, F, S> extends StepwiseCore<E, F> {
     S snapshot(MonotonicTime now);
 
+    /// See [Watchdog#highestTerm]; zero for a core without terms.
+    default long highestTerm() {
+        return 0;
+    }
+
     /// Creates the core for one process of a node.
     @FunctionalInterface
     interface Maker {
@@ -34,15 +39,21 @@ interface SimulatedCore<E, F, S> extends StepwiseCore<E, F> {
     /// The real core.
     static SimulatedCore<Event, Effect, ClusterSnapshot> real(
             WatchdogConfig config, int firstCommandId, VoterMemory memory) {
-        Watchdog watchdog = new Watchdog(config, firstCommandId, memory);
-        return of(watchdog, watchdog::snapshot);
+        return of(new Watchdog(config, firstCommandId, memory));
     }
 
     /// The real core with other safety rules.
     static Maker with(SafetyRules rules) {
-        return (config, firstCommandId, memory) -> {
-            Watchdog watchdog = new Watchdog(config, firstCommandId, memory, rules);
-            return of(watchdog, watchdog::snapshot);
+        return (config, firstCommandId, memory) ->
+                of(new Watchdog(config, firstCommandId, memory, rules));
+    }
+
+    private static SimulatedCore<Event, Effect, ClusterSnapshot> of(Watchdog watchdog) {
+        return new Decorated<>(of(watchdog, watchdog::snapshot)) {
+            @Override
+            public long highestTerm() {
+                return watchdog.highestTerm();
+            }
         };
     }
 
@@ -100,6 +111,11 @@ interface SimulatedCore<E, F, S> extends StepwiseCore<E, F> {
         @Override
         public S snapshot(MonotonicTime now) {
             return real.snapshot(now);
+        }
+
+        @Override
+        public long highestTerm() {
+            return real.highestTerm();
         }
     }
 }

@@ -56,4 +56,9 @@ public final class Watchdog implements StepwiseCore<Event, Effect> {
     public ClusterSnapshot snapshot(MonotonicTime now) {
         return cluster.snapshot(now);
     }
+
+    /// The highest election term that this node has stored or heard of.
+    public long highestTerm() {
+        return cluster.voter().known();
+    }
 }

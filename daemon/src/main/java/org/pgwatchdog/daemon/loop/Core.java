@@ -1,5 +1,6 @@
 package org.pgwatchdog.daemon.loop;
 
+import java.util.List;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import org.pgwatchdog.core.StepwiseCore;
@@ -30,5 +31,24 @@ public record Core<E, F>(
                 event ->
                         event instanceof Event.MessageReceived
                                 || event instanceof Event.IpcRequested);
+    }
+
+    /// Returns this core with an action that the loop's thread runs after each step.
+    public Core<E, F> afterEachStep(Runnable action) {
+        StepwiseCore<E, F> observed =
+                new StepwiseCore<>() {
+                    @Override
+                    public List<F> step(MonotonicTime now, E event) {
+                        List<F> effects = watchdog.step(now, event);
+                        action.run();
+                        return effects;
+                    }
+
+                    @Override
+                    public MonotonicTime deadline() {
+                        return watchdog.deadline();
+                    }
+                };
+        return new Core<>(observed, snapshot, deadlineReached, isForeign);
     }
 }

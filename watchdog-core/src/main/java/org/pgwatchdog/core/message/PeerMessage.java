@@ -10,18 +10,6 @@ import org.pgwatchdog.core.model.WatchdogState;
 /// Every message that one watchdog node may send to another (protocol v4, table 7.1). The command id belongs to the
 /// packet, not to the message.
 public sealed interface PeerMessage {
-    /// The highest term that the sender has heard of; zero if this message does not tell it.
-    default long sendersTerm() {
-        Optional<PeerExtension> said =
-                switch (this) {
-                    case AddNode(NodeInfo info) -> info.extension();
-                    case NodeInformation(NodeInfo info) -> info.extension();
-                    case IAmLeader beacon -> beacon.extension();
-                    default -> Optional.empty();
-                };
-        return said.map(PeerExtension::term).orElse(0L);
-    }
-
     /// The type of the packet that carries this message. Throws for [Unknown], whose type is not in the table.
     PeerMessageType type();
 
