@@ -109,6 +109,9 @@ record Epochs(ClusterServers databases) {
 
     /// Whether a server may be compared with this primary, in order to follow it. Reads the record if this node's copy seems outdated.
     boolean admits(Report server, Report primary) {
+        if (databases.isRemote(primary.backend())) {
+            return false; // The backend status can be that of a lost site, or of another cluster.
+        }
         Epoch known = records().known().epoch();
         boolean wasPromoted = server.details().measurements().promotion() != null;
         boolean isOutdated =

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.pgwatchdog.replication.membership.Member;
@@ -71,6 +72,36 @@ final class OperatorScenariosTest extends ScenarioFixture {
 
         assertThat(second).anyMatch(SimPostgres::isPrimary);
         assertThat(world.story).anyMatch(line -> line.contains("OPERATOR copy"));
+    }
+
+    @Test
+    void theRecordedPrimaryOfALostSiteGetsNoPermitFromTheForcedOne() {
+        rehearse(() -> {
+            SimPostgres former =
+                    first.stream().filter(SimPostgres::isPrimary).findFirst().orElseThrow();
+            operator.heal();
+            operator.separate(Stream.concat(second.stream(), Stream.of(former)).toList());
+            operator.separate(second);
+            run.pass(15_000);
+            assertThat(former.isSuspended() || !former.isPrimary()).isTrue();
+            List<Integer> kept = second.stream().map(one -> one.id).toList();
+            var _ =
+                    new SimOperator(
+                                    operator.sites.members,
+                                    second.getFirst().host.daemon.orElseThrow())
+                            .force(kept, Set.of());
+            run.passUntil(() ->
+                    second.stream()
+                            .anyMatch(one ->
+                                    one.host.daemon.filter(world.cluster::leads).isPresent()));
+            second.getFirst().host.killDaemon();
+            operator.heal();
+            long healedAt = world.now();
+            run.pass(10_000);
+            assertThat(world.ledger.writers(world.now() - healedAt))
+                    .as("SAFETY")
+                    .doesNotContain(former);
+        });
     }
 
     private void rehearse(Runnable steps) {

@@ -8,6 +8,7 @@ import java.util.TreeSet;
 import org.pgwatchdog.core.effect.Effect;
 import org.pgwatchdog.core.event.Event;
 import org.pgwatchdog.core.model.MonotonicTime;
+import org.pgwatchdog.core.model.NodeId;
 
 /// Permits only the primary of the cluster record (docs/development/invariants.md). The core does not store that record, so it asks its
 /// driver after each election, whenever another server runs as a primary, and until it knows the result of a failover's write.
@@ -143,11 +144,19 @@ public final class RecordedHolder implements HolderRule {
         boolean continues = permits.isCertain() && permits.primary() == primary;
         if (asked
                 && primary != Event.PrimaryRecorded.CHANGING
+                && hasVote(primary)
                 && permits.areOwnPermitsOverBut(primary)
                 && !permits.mayHaveRival(primary)
                 && (continues || permits.isNobodyPermittedBut(primary))) {
             permits.setHolder(primary);
         }
+    }
+
+    /// After a forced change, the record names the primary of the lost hosts until a survivor has been chosen. Those hosts may have replaced
+    /// that server, and its successor can still have a permit.
+    private boolean hasVote(int backend) {
+        return !cluster.electorate().isStored()
+                || (backend >= 0 && cluster.electorate().votes(new NodeId(backend)));
     }
 
     @Override
