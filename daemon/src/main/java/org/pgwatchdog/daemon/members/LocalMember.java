@@ -83,6 +83,7 @@ public final class LocalMember implements MemberNode {
     public LocalMember(Node node, Members installed) {
         this.node = node;
         this.installed = installed;
+        node.records().use(installed);
         this.siteWait = new SiteWait(node.settings().get(), installed);
         this.file = MembersFile.of(node.settings().get());
         this.files =
@@ -158,6 +159,7 @@ public final class LocalMember implements MemberNode {
     @Override
     public void install(Members members) throws IOException {
         file.write(members);
+        node.records().use(members);
         node.installer().apply(members);
         installed = members;
         node.notices()

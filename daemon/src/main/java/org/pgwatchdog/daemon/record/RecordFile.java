@@ -12,6 +12,7 @@ import java.util.concurrent.locks.ReentrantLock;
 import org.pgwatchdog.daemon.files.OwnFiles;
 import org.pgwatchdog.replication.epoch.FullCopy;
 import org.pgwatchdog.replication.member.FullMember;
+import org.pgwatchdog.replication.membership.Members;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -36,6 +37,7 @@ final class RecordFile implements FullMember {
     private final Path file;
     private final ReentrantLock writing = new ReentrantLock();
     private volatile FullCopy copy = FullCopy.BLANK;
+    private volatile Members installed = Members.NONE;
 
     /// Reads the file. One that cannot be used counts as a lost copy, which the other members replace.
     ///
@@ -68,10 +70,15 @@ final class RecordFile implements FullMember {
         return copy;
     }
 
+    /// See [FullCopy#after(FullCopy, Members)].
+    void use(Members members) {
+        installed = members;
+    }
+
     @Override
     public FullCopy exchangeFull(FullCopy request) throws IOException {
         FullCopy before = copy;
-        if (before.after(request).equals(before)) {
+        if (before.after(request, installed).equals(before)) {
             return before;
         }
         try {
@@ -83,7 +90,7 @@ final class RecordFile implements FullMember {
             throw new IOException("the daemon is stopping", e);
         }
         try {
-            FullCopy next = copy.after(request);
+            FullCopy next = copy.after(request, installed);
             String earlier = next.base().isFormat1() ? HEADER : HEADER_2;
             OwnFiles.replace(
                     file,

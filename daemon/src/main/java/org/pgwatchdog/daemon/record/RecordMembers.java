@@ -25,6 +25,7 @@ import org.pgwatchdog.daemon.witness.WitnessStore;
 import org.pgwatchdog.replication.RecordMember;
 import org.pgwatchdog.replication.epoch.FullCopy;
 import org.pgwatchdog.replication.member.FullMember;
+import org.pgwatchdog.replication.membership.Members;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -98,6 +99,11 @@ public final class RecordMembers implements AutoCloseable {
     /// This node's copy. Returns at once.
     public FullCopy local() {
         return file.copy();
+    }
+
+    /// Sets the members that this node has installed, which decide whose record it stores.
+    public void use(Members installed) {
+        file.use(installed);
     }
 
     /// The witness store, if it is a member.

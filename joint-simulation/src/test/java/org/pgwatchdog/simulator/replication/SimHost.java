@@ -112,7 +112,7 @@ final class SimHost {
 
     /// Applies a request to its copy of the record, and returns the result.
     FullCopy store(FullCopy request) {
-        FullCopy stored = copy.after(request);
+        FullCopy stored = copy.after(request, members);
         copy = stored;
         world.ledger.stored(stored.record().members());
         if (world.mutant == Mutant.LOSES_THE_RECORD_IN_A_POWER_FAILURE) {

@@ -37,10 +37,18 @@ public record FullCopy(Ballot promised, Ballot accepted, FullRecord record, bool
     /// No ballot can undo a forced change. Lost hosts that return are a majority of their own members, and learn higher ballots from refusals.
     /// But a change that a removed host has forced is void, although a member may have stored it before it has learned of the removal.
     public FullCopy after(FullCopy request) {
+        return after(request, Members.NONE);
+    }
+
+    /// The same on a node that has installed these members. Two clusters can both list a host of another site, and its copy must be that of
+    /// the cluster which it has joined.
+    public FullCopy after(FullCopy request, Members installed) {
         Members proposed = request.record.members();
-        if (!request.base().isBlank()
-                && !proposed.descendsFrom(record.members())
-                && !proposed.disowns(record.members())) {
+        Members own =
+                installed.recoveries().isEmpty() || record.members().descendsFrom(installed)
+                        ? record.members()
+                        : installed;
+        if (!request.base().isBlank() && !proposed.descendsFrom(own) && !proposed.disowns(own)) {
             return this;
         }
         RecordCopy next = base().after(request.base());

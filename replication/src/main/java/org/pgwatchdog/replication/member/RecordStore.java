@@ -192,7 +192,8 @@ public final class RecordStore {
                                             highestRound.accumulateAndGet(
                                                     copy.promised().round(), Math::max);
                                         }
-                                        if (!copy.after(request).equals(copy)) {
+                                        if (!copy.after(request, members.installed())
+                                                .equals(copy)) {
                                             var _ = send(member, id, request);
                                         }
                                     });

@@ -110,6 +110,17 @@ class MembersTest {
     }
 
     @Test
+    void aHostThatTwoClustersListStoresTheRecordOfTheOneThatItHasJoined() {
+        Members joined = THREE.forcedTo(List.of(0), "a1", 1);
+        Members rival = THREE.forcedTo(List.of(1), "b2", 1);
+
+        assertThat(proposal(5, THREE).after(proposal(6, rival), joined))
+                .isEqualTo(proposal(5, THREE));
+        assertThat(proposal(6, rival).after(proposal(7, joined), joined))
+                .isEqualTo(proposal(7, joined));
+    }
+
+    @Test
     void aChangeThatARemovedHostHasForcedIsVoid() {
         Members forced = THREE.forcedTo(List.of(2), RecoveryId.of(-1, 2), 1);
         Members grown = forced.adding("pg3", 5432, "backend3", Member.FIRST_SITE);
