@@ -116,6 +116,11 @@ final class Failover {
         return this;
     }
 
+    /// See [Succession#keepsWalOfVoters].
+    void keepsWalOfVoters() {
+        succession.keepsWalOfVoters();
+    }
+
     /// Makes this the continuation of the cluster's own failover, which has ended without a primary.
     void continueAfter(Failover earlier) {
         succession.continueAfter(earlier.succession);

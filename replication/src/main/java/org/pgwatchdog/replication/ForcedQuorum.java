@@ -34,6 +34,9 @@ record ForcedQuorum(
         MemberExchange exchange,
         PrimaryClock clock,
         Function<Order, Reply> orders) {
+    /// The forced failover among the hosts that are kept. A leader of release 0.3.0 ignores the text.
+    static final Order PROMOTION = new Order(Order.Kind.REPLACE_PRIMARY, -1, -1, "kept", true);
+
     private static final Duration ELECTION = Duration.ofSeconds(30);
     private static final Duration PAUSE = Duration.ofMillis(200);
 
@@ -194,7 +197,7 @@ record ForcedQuorum(
             throw StepFailure.of(
                     "PostgreSQL is not ready on all remaining hosts; repeat the command, or run: pgwatchdog database promote --force");
         }
-        Reply _ = orders.apply(new Order(Order.Kind.REPLACE_PRIMARY, -1, -1, "", true)).orThrow();
+        Reply _ = orders.apply(PROMOTION).orThrow();
     }
 
     private static boolean isComparable(Report server) {

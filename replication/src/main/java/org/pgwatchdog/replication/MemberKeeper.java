@@ -276,6 +276,11 @@ final class MemberKeeper implements MemberChanges {
                                 || members.isMajorityAt(site, agreeing));
     }
 
+    /// See [ForeignTerms#advice].
+    Optional<String> obstacleToElections() {
+        return foreignTerms.advice();
+    }
+
     /// Whether a change should be continued without the usual pause.
     boolean isUrgent() {
         return exchange.members().yieldingSite().isPresent() && cluster.view().inTouch();

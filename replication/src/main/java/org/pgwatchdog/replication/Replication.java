@@ -363,7 +363,13 @@ public final class Replication implements AutoCloseable {
 
     private Reply lead(Order order) {
         if (order.kind() == Order.Kind.VACANCY) {
-            return Reply.done(-1, vacancy);
+            // A leader that cannot be elected grants no permit, so no other remedy would help.
+            String reason = vacancy;
+            return Reply.done(
+                    -1,
+                    reason.isEmpty()
+                            ? reason
+                            : members.flatMap(MemberKeeper::obstacleToElections).orElse(reason));
         }
         try {
             for (int named : List.of(order.backend(), order.other())) {
@@ -373,8 +379,11 @@ public final class Replication implements AutoCloseable {
             }
             if (order.kind() == Order.Kind.REPLACE_PRIMARY) {
                 int old = order.backend() < 0 ? lost : order.backend();
-                return runWhileItProgresses(
-                        failover(old, order.other(), order.forced(), true), old);
+                Failover failover = failover(old, order.other(), order.forced(), true);
+                if (order.equals(ForcedQuorum.PROMOTION)) {
+                    failover.keepsWalOfVoters();
+                }
+                return runWhileItProgresses(failover, old);
             }
             return switch (order.kind()) {
                 case RESTART_PRIMARY ->

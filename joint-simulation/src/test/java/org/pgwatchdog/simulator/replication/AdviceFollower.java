@@ -22,6 +22,8 @@ record AdviceFollower(SimOperator operator) {
     private static final Pattern SWITCHOVER =
             Pattern.compile("pgwatchdog site switchover ([a-z]+)");
     private static final Pattern OTHER_SITE = Pattern.compile("To continue at site ([a-z]+)");
+    private static final Pattern OTHER_HOST =
+            Pattern.compile("force-quorum on the host of backend ([0-9])");
     private static final Pattern OVERRIDE = Pattern.compile("--override ([a-z-]+)");
 
     private SimDaemon daemon() {
@@ -32,12 +34,26 @@ record AdviceFollower(SimOperator operator) {
     ///
     /// @return whether a command has succeeded
     boolean follow() {
+        Optional<String> host = find(OTHER_HOST, vacancy());
+        if (host.isPresent()
+                && continueAt(daemon().world.hosts.get(Integer.parseInt(host.get())).site)) {
+            return true;
+        }
+        if (!daemon().isAlive()) {
+            return false;
+        }
         return aboutSites()
                 .or(this::aboutServers)
                 .map(this::await)
                 .map(this::followRefusal)
                 .filter(String::isEmpty)
                 .isPresent();
+    }
+
+    private String vacancy() {
+        return daemon().world.cluster.leads(daemon())
+                ? daemon().process.compute(daemon()::vacancy)
+                : "";
     }
 
     /// `promote --force` can itself demand the choice of a server.
@@ -56,7 +72,7 @@ record AdviceFollower(SimOperator operator) {
                         .map(SiteState::obstacle)
                         .toList()
                         .toString();
-        if ((obstacles + daemon().warning).contains("pgwatchdog site start")) {
+        if ((obstacles + daemon().warning + vacancy()).contains("pgwatchdog site start")) {
             daemon().warning = "";
             return Optional.of(operator.startSite());
         }
@@ -71,12 +87,7 @@ record AdviceFollower(SimOperator operator) {
         }
         String remedy = daemon().trouble.remedy();
 
-        Matcher promote =
-                PROMOTE.matcher(
-                        remedy
-                                + (daemon().world.cluster.leads(daemon())
-                                        ? daemon().vacancy()
-                                        : ""));
+        Matcher promote = PROMOTE.matcher(remedy + vacancy());
         if (promote.find()) {
             return Optional.of(operator.forcePromotion(backendFor(promote.group(1))));
         }

@@ -41,6 +41,7 @@ final class CommitLedger {
 
     private static final class Commit {
         final int index;
+        final SimPostgres origin;
         final Branch branch;
         final long record;
         final List<String> history;
@@ -52,9 +53,10 @@ final class CommitLedger {
         /// Whether a forced promotion has announced its loss.
         boolean abandoned;
 
-        Commit(int index, Branch branch, long record, List<String> history, long time) {
+        Commit(int index, SimPostgres origin, long record, List<String> history, long time) {
             this.index = index;
-            this.branch = branch;
+            this.origin = origin;
+            this.branch = origin.branch;
             this.record = record;
             this.history = history;
             this.time = time;
@@ -131,7 +133,7 @@ final class CommitLedger {
             return;
         }
         List<String> history = historyOf(primary);
-        var commit = new Commit(commits.size(), primary.branch, record, history, world.now());
+        var commit = new Commit(commits.size(), primary, record, history, world.now());
         Commit own = lastOfServer.put(primary.id, commit);
         Commit last = lastOfHistory.put(history, commit);
         if (own == null || !own.equals(last) || !own.branch.equals(primary.branch)) {
@@ -160,11 +162,20 @@ final class CommitLedger {
         for (Commit commit : commits) {
             if (commit.isOn(server)
                     && !commit.isOn(source)
+                    && !isOnlyRelayed(commit, server, history)
                     && (isGivenUp ? isOwedIn(commit, history) : !commit.mayBeLostIn(history))) {
                 throw new Checker.Complaint(
                         UNANNOUNCED_DISCARD, "backend " + server.id + " has " + commit);
             }
         }
+    }
+
+    /// Whether a voting member has received this commit from the primary of another cluster, which still has it.
+    private boolean isOnlyRelayed(Commit commit, SimPostgres server, List<String> history) {
+        return historyOf(server).equals(history)
+                && Collections.indexOfSubList(history, commit.history) != 0
+                && !commit.origin.equals(server)
+                && commit.isOn(commit.origin);
     }
 
     /// The servers that have acknowledged a commit within that many milliseconds.

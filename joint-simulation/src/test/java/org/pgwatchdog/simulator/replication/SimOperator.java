@@ -4,10 +4,13 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.pgwatchdog.core.model.NodeId;
 import org.pgwatchdog.core.model.NodeSnapshot;
 import org.pgwatchdog.replication.Order;
 import org.pgwatchdog.replication.Reply;
+import org.pgwatchdog.replication.member.MemberChanges;
 import org.pgwatchdog.replication.membership.Members;
 import org.pgwatchdog.replication.membership.Objection;
 import org.pgwatchdog.replication.step.StepFailure;
@@ -15,6 +18,9 @@ import org.pgwatchdog.replication.step.StepFailure;
 /// The commands as an operator types them on one host. Each takes the route that `MemberRequests` gives it, and knows only what that host
 /// knows. The result is why the command has failed, and is empty if it has succeeded. It never arrives if the daemon is killed.
 record SimOperator(MemberRun members, SimDaemon daemon) {
+    private static final Pattern ABANDONED_TIMELINE =
+            Pattern.compile("backend ([0-9]) would be promoted, but");
+
     private World world() {
         return daemon.world;
     }
@@ -48,9 +54,29 @@ record SimOperator(MemberRun members, SimDaemon daemon) {
                 "force " + kept + " " + overridden,
                 node -> {
                     var _ = node.checkForce(kept, overridden);
+                    if (overridden.contains(Objection.NEWER_WAL)) {
+                        announceLossOnKeptHosts(node, kept);
+                    }
                     world().ledger.backupAnnounced |= overridden.contains(Objection.NO_DATABASE);
                     node.force(kept, overridden);
                 });
+    }
+
+    /// The refusal that the operator overrides can name a kept server whose WAL is lost.
+    private void announceLossOnKeptHosts(MemberChanges node, List<Integer> kept)
+            throws StepFailure {
+        Matcher survivor =
+                ABANDONED_TIMELINE.matcher(
+                        node.checkForce(
+                                        kept,
+                                        Set.of(Objection.RUNNING_PRIMARY, Objection.NO_DATABASE))
+                                .refusal());
+        if (survivor.find()) {
+            world().ledger
+                    .abandonBeyond(
+                            List.of(Integer.parseInt(survivor.group(1))),
+                            daemon.host.members.recoveries());
+        }
     }
 
     CompletableFuture<String> remove(int id) {

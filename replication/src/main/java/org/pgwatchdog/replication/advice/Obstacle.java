@@ -53,6 +53,16 @@ public record Obstacle(Kind kind, String cause, int backend) {
                 backend);
     }
 
+    /// The only server that could be promoted is at a site that is not active, or on a host that is still joining.
+    public static Obstacle onlyWithoutVote(int backend) {
+        return of(
+                "backend "
+                        + backend
+                        + " cannot be promoted: its host is not a voting member at the active site, and no standby answers there; if none"
+                        + " will, restore a backup, or stop pgwatchdog on the voting members and run pgwatchdog force-quorum on the host of backend "
+                        + backend);
+    }
+
     public static Obstacle silentPrimary(int backend) {
         return possibleLoss(
                 "backend " + backend + " does not answer, and may have been the last primary");

@@ -53,7 +53,10 @@ public record ForcedPlan(
         return runningPrimary()
                 .filter(_ -> !overridden.contains(Objection.RUNNING_PRIMARY))
                 .or(() -> noDatabase().filter(_ -> !overridden.contains(Objection.NO_DATABASE)))
-                .or(() -> newerWal().filter(_ -> !overridden.contains(Objection.NEWER_WAL)));
+                .or(() ->
+                        newerWal()
+                                .or(this::abandonedTimeline)
+                                .filter(_ -> !overridden.contains(Objection.NEWER_WAL)));
     }
 
     private Stream<Report> keptServers() {
@@ -151,6 +154,32 @@ public record ForcedPlan(
                                 + " that the hosts that are kept lack. "
                                 + wayToKeep(other.backend())
                                 + Objection.NEWER_WAL.toOverride("accept the loss of that WAL"));
+    }
+
+    /// A host that an earlier change has declared lost can have a higher timeline than the cluster, and would then be promoted.
+    private Optional<String> abandonedTimeline() {
+        return survivor()
+                .filter(one -> !isRecorded(one) && isLost(one))
+                .flatMap(survivor ->
+                        keptServers()
+                                .filter(one ->
+                                        !isLost(one)
+                                                && one.timeline() > 0
+                                                && one.timeline() < survivor.timeline()
+                                                && !survivor.hasAllOf(one))
+                                .max(BY_WAL)
+                                .map(other ->
+                                        "backend "
+                                                + survivor.backend()
+                                                + " would be promoted, but it has not followed the cluster since an earlier forced quorum, and lacks WAL of backend "
+                                                + other.backend()
+                                                + ". Stop pgwatchdog on its host, and do not keep that host"
+                                                + Objection.NEWER_WAL.toOverride(
+                                                        "accept the loss of that WAL")));
+    }
+
+    private boolean isLost(Report server) {
+        return members.find(server.backend()).filter(one -> one.lostAt() > 0).isPresent();
     }
 
     /// A later timeline counts even if it has branched off before the survivor's end, because the survivor has then missed a failover.

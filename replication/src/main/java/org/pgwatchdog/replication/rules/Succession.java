@@ -70,6 +70,7 @@ public final class Succession {
     private Wish wish;
     private boolean planned;
     private boolean unfenced;
+    private boolean keepsVoters;
     private IntPredicate besideLeader = _ -> false;
     private IntPredicate admitted = _ -> true;
 
@@ -161,6 +162,11 @@ public final class Succession {
     /// Makes this a switchover, which loses no WAL at all.
     public void planned() {
         planned = true;
+    }
+
+    /// Limits a forced failover to the loss that `force-quorum` announces, which is that of the hosts without a vote.
+    public void keepsWalOfVoters() {
+        keepsVoters = true;
     }
 
     /// Records that the lost primary may still be running, because its host has no pgwatchdog that could fence it.
@@ -796,7 +802,7 @@ public final class Succession {
         keepsAllCommits = !wish.forced() && loss.isSynchronous();
         Optional<Obstacle> risk =
                 wish.forced()
-                        ? Optional.empty()
+                        ? uncomparedVoter(unknown)
                         : pendingPromotion(elapsed, all, furthest)
                                 .or(() -> risk(elapsed, view, loss, all, strays))
                                 .or(() -> replacement.objection(furthest));
@@ -809,11 +815,29 @@ public final class Succession {
                                 Stream.concat(all.stream(), strays.stream())));
     }
 
+    private Optional<Obstacle> uncomparedVoter(List<Report> unknown) {
+        return unknown.stream()
+                .filter(one -> keepsVoters && admitted.test(one.backend()))
+                .filter(one -> !one.answers() && !one.is(State.EMPTY))
+                .findFirst()
+                .map(one ->
+                        Obstacle.possibleLoss(
+                                "backend "
+                                        + one.backend()
+                                        + " was kept, but does not answer, and may have more WAL"));
+    }
+
     /// Adds the advice to choose another server if the failover waits for WAL that only a server without a vote has.
     private Step withChoice(Step step, Report furthest, Stream<Report> servers) {
+        if (!(step instanceof Step.Wait) || admitted.test(furthest.backend())) {
+            return step;
+        }
         List<Report> voting =
                 servers.filter(one -> one.is(State.STANDBY) && admitted.test(one.backend()))
                         .toList();
+        if (voting.isEmpty()) {
+            return waitFor(Obstacle.onlyWithoutVote(furthest.backend()));
+        }
         String problems =
                 voting.stream()
                         .flatMap(one ->
@@ -821,14 +845,12 @@ public final class Succession {
                                         .map(why -> " (backend " + one.backend() + ": " + why + ")")
                                         .stream())
                         .collect(Collectors.joining());
-        return step instanceof Step.Wait && !admitted.test(furthest.backend()) && !voting.isEmpty()
-                ? waitFor(
-                        Obstacle.divergedHistories(
-                                "backend "
-                                        + furthest.backend()
-                                        + " has WAL that the voting members at the active site cannot fetch"
-                                        + problems))
-                : step;
+        return waitFor(
+                Obstacle.divergedHistories(
+                        "backend "
+                                + furthest.backend()
+                                + " has WAL that the voting members at the active site cannot fetch"
+                                + problems));
     }
 
     /// Returns the servers that may have WAL of the cluster that the most advanced standby lacks.

@@ -134,4 +134,30 @@ final class ForcedPlanTest {
                 Objection.NEWER_WAL,
                 "backend 3 answers");
     }
+
+    @Test
+    void aHostThatIsStillLostDoesNotReplaceTheClustersTimeline() {
+        Members members =
+                MEMBERS.adding("pg4", 5432, "backend4", "west")
+                        .forcedTo(List.of(0), "a1", 5)
+                        .returned(List.of(3));
+        Report later = server(4, Report.State.STANDBY, 2, 300);
+        var plan =
+                new ForcedPlan(
+                        members,
+                        new ClusterRecord(5, 0, 1, Set.of(), Set.of()),
+                        List.of(3, 4),
+                        List.of(
+                                Report.unknown(0),
+                                standby(3, 500),
+                                later.with(
+                                        later.details()
+                                                .withHistory(List.of(new WalPosition(1, 200))))),
+                        FailoverLimits.NONE);
+
+        assertRefused(
+                plan,
+                Objection.NEWER_WAL,
+                "backend 4 would be promoted, but it has not followed the cluster");
+    }
 }

@@ -15,7 +15,11 @@ import static org.pgwatchdog.replication.rules.Reports.waiting;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
 import org.junit.jupiter.api.Test;
+import org.pgwatchdog.replication.epoch.Epoch;
 import org.pgwatchdog.replication.rules.Report.State;
 import org.pgwatchdog.replication.rules.Succession.Step;
 
@@ -118,6 +122,56 @@ final class SuccessionTest {
         assertThat(next(reports)).isEqualTo(new Step.CatchUp(1, 2));
         succession.catchUpFailed();
         assertThat(next(reports)).isEqualTo(new Step.Promote(1));
+    }
+
+    @Test
+    void aForcedQuorumGivesUpOnlyTheHostsThatItHasNotKept() {
+        succession = wish(0, -1, true, NO_REPORT);
+        succession.chooseOnlyAmong(backend -> backend != 0);
+        succession.keepsWalOfVoters();
+
+        assertWaits(
+                next(silent(0), cutOff(1, 1, 90), silent(2)),
+                "backend 2 was kept, but does not answer");
+        assertThat(next(silent(0), cutOff(1, 1, 90), cutOff(2, 1, 95)))
+                .isEqualTo(new Step.Promote(2));
+    }
+
+    @Test
+    void theWaitForAVotingStandbySaysHowToContinueWithoutOne() {
+        view = view(0, 0);
+        succession.chooseOnlyAmong(backend -> backend != 2);
+
+        assertWaits(
+                next(silent(0), silent(1), cutOff(2, 1, 95)),
+                "force-quorum on the host of backend 2");
+    }
+
+    @Test
+    void aServerThatWasLeftBehindAndIsDownCountsAsOneConfirmation() {
+        Map<Integer, String> names = Map.of(0, "s0", 1, "s1", 2, "s2", 3, "s3");
+        Report behind = down(1, State.CRASHED_STANDBY, 1, 95);
+        Report promoted = after(1, 90, cutOff(2, 2, 92));
+        Function<String, Optional<String>> objection =
+                setting ->
+                        new LossWithoutRecord(
+                                        new DataLoss(
+                                                names,
+                                                new Succession.Wish(
+                                                        0,
+                                                        -1,
+                                                        false,
+                                                        synchronous(setting, primary(0, 1, 95))),
+                                                List.of(promoted),
+                                                List.of(behind),
+                                                promoted,
+                                                ClusterRecord.NONE,
+                                                Epoch.NONE,
+                                                Set.of(2)))
+                                .missingAfterSwitchPoint(List.of(behind, promoted));
+
+        assertThat(objection.apply("ANY 1 (s1, s2, s3)")).isPresent();
+        assertThat(objection.apply("ANY 2 (s1, s2, s3)")).isEmpty();
     }
 
     @Test
