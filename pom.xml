@@ -36,13 +36,13 @@
     <!-- Reproducible archives: a fixed time stamp instead of the build's. -->
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
 
-    <netty.version>4.2.18.Final</netty.version>
+    <netty.version>4.2.21.Final</netty.version>
     <bouncycastle.version>1.87</bouncycastle.version>
-    <postgresql.version>42.7.14</postgresql.version>
+    <postgresql.version>42.7.15</postgresql.version>
     <!-- The annotations in postgresql: its own dependency at run time, needed to compile against its classes. -->
     <checker-qual.version>3.55.1</checker-qual.version>
     <hikaricp.version>7.1.0</hikaricp.version>
-    <aws-sdk.version>2.41.24</aws-sdk.version>
+    <aws-sdk.version>2.59.7</aws-sdk.version>
     <gson.version>2.15.0</gson.version>
     <slf4j.version>2.0.20</slf4j.version>
     <picocli.version>4.7.7</picocli.version>
@@ -139,9 +139,9 @@
         <groupId>org.junit</groupId><artifactId>junit-bom</artifactId><version>${junit.version}</version>
         <type>pom</type><scope>import</scope>
       </dependency>
-      <!-- The version that the next one names was never published. -->
+      <!-- Only tests use it, and the version that the next one names could not be downloaded. -->
       <dependency>
-        <groupId>software.amazon.awssdk</groupId><artifactId>signin</artifactId><version>2.40.2</version>
+        <groupId>software.amazon.awssdk</groupId><artifactId>imds</artifactId><version>2.41.24</version>
       </dependency>
       <dependency>
         <groupId>software.amazon.awssdk</groupId><artifactId>bom</artifactId><version>${aws-sdk.version}</version>
