@@ -4,8 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import static org.awaitility.Awaitility.await;
 
-import com.google.gson.JsonObject;
-import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.URI;
@@ -14,36 +12,19 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.OptionalInt;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import org.pgwatchdog.core.message.RecoveryPhase;
 import org.pgwatchdog.core.model.ClusterSnapshot;
 import org.pgwatchdog.daemon.control.ControlAnswer;
-import org.pgwatchdog.daemon.control.ControlClient;
 import org.pgwatchdog.daemon.control.ControlRequest;
 import org.pgwatchdog.daemon.wiring.StartupFailure;
 import org.pgwatchdog.session.testing.FreePorts;
 
 /// Whole nodes in this process, on loopback, with scripts for a virtual IP.
 @Tag("slow")
-class DaemonTest {
-    private static final Duration LIMIT = Duration.ofSeconds(30);
-
-    @TempDir Path directory;
-
-    private final int[] ports = {FreePorts.next(), FreePorts.next(), FreePorts.next()};
-    private final int[] http = {FreePorts.next(), FreePorts.next(), FreePorts.next()};
-    private String extra = "";
-    private final StartedDaemons daemons = new StartedDaemons();
-
-    @AfterEach
-    void stopAll() throws InterruptedException {
-        daemons.close();
-    }
+class DaemonTest extends TwoDaemons {
 
     @Test
     void twoNodesElectALeaderWhoRaisesTheVipAndHandsItOverOnStop() throws Exception {
@@ -126,138 +107,12 @@ class DaemonTest {
     }
 
     @Test
-    void brokenConfigurationChangesNothingOnReload() throws Exception {
-        started(0);
-        Files.writeString(
-                config(0), "wd_priority = nonsense\n", java.nio.file.StandardOpenOption.APPEND);
-        ControlAnswer answer = ask(0, new ControlRequest.Reload());
-        assertThat(answer.done()).isFalse();
-        assertThat(answer.text()).contains("nothing was changed").contains("wd_priority");
-    }
-
-    @Test
-    void reloadNamesWhatNeedsARestart() throws Exception {
-        started(0);
-        Files.writeString(
-                config(0),
-                "wd_heartbeat_keepalive = '300ms'\n",
-                java.nio.file.StandardOpenOption.APPEND);
-        ControlAnswer answer = ask(0, new ControlRequest.Reload());
-        assertThat(answer.done()).isTrue();
-        assertThat(answer.text()).contains("wd_heartbeat_keepalive");
-    }
-
-    @Test
-    void aReloadChangesTheCommandThatPrecedesTheReleaseOfAHeldAddress() throws Exception {
-        Daemon zero = started(0);
-        started(1);
-        await().atMost(LIMIT)
-                .until(() -> status(0).getAsJsonObject("vip").get("held").getAsBoolean());
-        Path ran = directory.resolve("ran");
-        Files.writeString(
-                config(0),
-                "wd_de_escalation_command = 'touch " + ran + "'\n",
-                java.nio.file.StandardOpenOption.APPEND);
-
-        assertThat(ask(0, new ControlRequest.Reload()).text())
-                .isEqualTo("applied: wd_de_escalation_command");
-        zero.stop("test");
-
-        assertThat(zero.await()).isZero();
-        assertThat(ran).exists();
-    }
-
-    @Test
-    void aHeldAddressIsReleasedByTheCommandThatBelongsToItsEscalation() throws Exception {
-        Path ran = directory.resolve("ran");
-        extra = "wd_escalation_command = 'true'\nwd_de_escalation_command = 'touch " + ran + "'\n";
-        Daemon zero = started(0);
-        extra = "";
-        started(1);
-        await().atMost(LIMIT)
-                .until(() -> status(0).getAsJsonObject("vip").get("held").getAsBoolean());
-        Files.writeString(
-                config(0),
-                "wd_escalation_command = ''\nwd_de_escalation_command = 'true'\n",
-                java.nio.file.StandardOpenOption.APPEND);
-
-        assertThat(ask(0, new ControlRequest.Reload()).done()).isTrue();
-        zero.stop("test");
-
-        assertThat(zero.await()).isZero();
-        assertThat(ran).exists();
-    }
-
-    @Test
     void dumpWritesTheFlightRecorder() throws Exception {
         started(0);
         ControlAnswer answer = ask(0, new ControlRequest.Dump());
         assertThat(answer.done()).isTrue();
         Path file = Path.of(answer.text().substring(answer.text().indexOf('/')));
         assertThat(Files.readAllLines(file).getFirst()).contains("pgwatchdog-flight/2");
-    }
-
-    private Daemon started(int id) throws Exception {
-        Daemon daemon = daemon(id);
-        daemon.start();
-        return daemon;
-    }
-
-    private Daemon daemon(int id) throws Exception {
-        Path own = Files.createDirectory(directory.resolve(String.valueOf(id)));
-        Path up =
-                StartedDaemons.script(
-                        own.resolve("up"), "echo " + id + " > " + directory.resolve("vip"));
-        Path down =
-                StartedDaemons.script(
-                        own.resolve("down"),
-                        "grep -q "
-                                + id
-                                + " "
-                                + directory.resolve("vip")
-                                + " && rm "
-                                + directory.resolve("vip")
-                                + " || true");
-        StringBuilder text = new StringBuilder();
-        for (int node = 0; node < 2; node++) {
-            text.append("hostname%d = '127.0.0.1'\n".formatted(node));
-            text.append("wd_port%d = %d\n".formatted(node, ports[node]));
-            text.append("pgpool_port%d = %d\n".formatted(node, 20_000 + node));
-        }
-        text.append(
-                """
-                port = %d
-                wd_lifecheck_method = 'external'
-                wd_priority = %d
-                enable_consensus_with_half_votes = on
-                wd_ipc_socket_dir = '%s'
-                http_listen = '127.0.0.1:%d'
-                local_pgpool = off
-                delegate_ip = '%s'
-                if_up_cmd = '%s'
-                if_down_cmd = '%s'
-                arping_cmd = ''
-                """
-                        .formatted(20_000 + id, 5 - id, own, http[id], "127.0.0.99", up, down));
-        Files.writeString(config(id), text + extra);
-        return daemons.create(config(id), OptionalInt.of(id), directory);
-    }
-
-    private Path config(int id) {
-        return directory.resolve(id + "/pgpool.conf");
-    }
-
-    private JsonObject status(int id) throws IOException {
-        return ask(id, new ControlRequest.Status()).data().getAsJsonObject();
-    }
-
-    private String stateOf(int id) throws IOException {
-        return status(id).getAsJsonObject("local").get("state").getAsString();
-    }
-
-    private ControlAnswer ask(int id, ControlRequest request) throws IOException {
-        return ControlClient.exchange(
-                directory.resolve(id + "/.s.PGWATCHDOG." + ports[id]), request, LIMIT);
     }
 
     private int httpStatus(int id, String path) throws Exception {

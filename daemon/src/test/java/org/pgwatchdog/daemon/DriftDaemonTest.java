@@ -123,6 +123,22 @@ class DriftDaemonTest {
     }
 
     @Test
+    @Reloads("aws_on_api_error")
+    void anApiThatIsGoneIsAnErrorAfterAReloadHasAskedForThat() throws Exception {
+        start();
+        await().atMost(LIMIT).until(() -> monitors().size() >= 2 && allOk());
+
+        Files.writeString(config(), "aws_on_api_error = fail\n", StandardOpenOption.APPEND);
+        assertThat(ask(new ControlRequest.Reload()).text()).contains("aws_on_api_error");
+        aws.unplug("ec2");
+
+        await().atMost(LIMIT).until(() -> events("VIP_UNCHECKED").size() == 1);
+        assertThat(events("VIP_UNCHECKED").getFirst()).matches("\\[[56]\\].*");
+        aws.plug("ec2");
+    }
+
+    @Test
+    @Reloads("vip_check_interval")
     void theCheckIntervalChangesOnReload() throws Exception {
         start();
         await().atMost(LIMIT).until(() -> monitors().size() >= 2 && allOk());

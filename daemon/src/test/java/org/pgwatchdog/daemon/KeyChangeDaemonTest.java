@@ -47,6 +47,7 @@ class KeyChangeDaemonTest {
     }
 
     @Test
+    @Reloads("wd_authkey_accepted")
     void nodesKeepEachOtherWhileTheKeyChanges() throws Exception {
         for (int id = 0; id < ports.length; id++) {
             daemons.start(configure(id, "old", ""), OptionalInt.of(id), own(id));
@@ -139,6 +140,7 @@ class KeyChangeDaemonTest {
     }
 
     @Test
+    @Reloads("peer_tls")
     void nothingChangesUnlessEveryNodeCanTakePart() throws Exception {
         startWithKeyFile(0, "old");
         startWithKeyFile(1, "old");

@@ -145,7 +145,7 @@ public final class Samples {
                 config(local, wdPorts), 1_000, new VoterMemory.Remembered(VoteRecord.NONE));
     }
 
-    private static int poolPort(int wdPort) {
+    static int poolPort(int wdPort) {
         return wdPort > 60_000 ? wdPort - 20_000 : wdPort + 100;
     }
 }
