@@ -19,6 +19,9 @@ import org.pgwatchdog.wire.json.JsonWriter;
 public final class NodeInfoPayload {
     private static final String AUTH_KEY = "authkey";
 
+    /// Longer names are truncated, because they appear in every status and in many events. A built-in watchdog sends far shorter ones.
+    private static final int NAME_LENGTH_MAX = 1024;
+
     private NodeInfoPayload() {}
 
     /// The text that the digest in `authkey` covers.
@@ -150,7 +153,8 @@ public final class NodeInfoPayload {
 
     /// A text without characters that would steer the terminal of whoever reads it: a stranger may send any name.
     private static String plain(String text) {
-        return text.replaceAll("[\\p{Cc}\\p{Cf}]", "?");
+        return text.substring(0, Math.min(text.length(), NAME_LENGTH_MAX))
+                .replaceAll("[\\p{Cc}\\p{Cf}]", "?");
     }
 
     /// The leading digits of a text, as C's `atoi`; 0 if there are none or too many.
