@@ -15,7 +15,7 @@ import org.pgwatchdog.database.wal.WalFiles;
 
 /// The WAL that a rewound server must replay before it is consistent: everything from the redo point of the last common checkpoint.
 ///
-/// `pg_rewind` replaces `pg_wal` by that of the primary, and does not check that it reaches back so far. Older segments must come
+/// `pg_rewind` replaces `pg_wal` by that of the primary (since PostgreSQL 19, except for segments that both have), and does not check that it reaches back so far. Older segments must come
 /// from the archive, or, up to the divergence, from the server itself.
 final class NeededWal {
     private final DataDirectory data;

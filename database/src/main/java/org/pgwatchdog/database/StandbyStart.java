@@ -26,6 +26,9 @@ import org.slf4j.LoggerFactory;
 /// - A hot standby refuses to start if a parameter such as `max_connections` is lower than its WAL requires.
 /// - A recovery target that a restore has left behind would stop replay, or promote the server.
 public final class StandbyStart {
+    /// The last version for which `postgres -C` is known to refuse a second recovery target.
+    private static final int REFUSES_SECOND_TARGET = 18;
+
     private static final Logger LOG = LoggerFactory.getLogger(StandbyStart.class);
 
     /// While this file is in the state directory, `primary-fence.sh` and the fence prepare their starts in the same way.
@@ -86,7 +89,7 @@ public final class StandbyStart {
         List<String> lines =
                 new ArrayList<>(wasPrimary(data) ? StartOverrides.ISOLATION : List.of());
         ServerSettings settings = new ServerSettings(data);
-        if (hasNoRecoveryTarget(settings)) {
+        if (data.version() <= REFUSES_SECOND_TARGET && hasNoRecoveryTarget(settings)) {
             return lines;
         }
         try {

@@ -13,6 +13,7 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.pgwatchdog.database.LocalServer;
+import org.pgwatchdog.database.timeline.KnownVersions;
 import org.pgwatchdog.replication.hba.HbaRule;
 import org.pgwatchdog.replication.hba.HbaRule.Name;
 import org.pgwatchdog.replication.hba.Login;
@@ -134,6 +135,11 @@ public final class Prerequisites {
             return false; // The server would not start with these files.
         }
         return !restarted.ofSettings().contains(lack);
+    }
+
+    /// The warning if the server's major version is later than those that this release knows.
+    public Optional<String> unknownVersion() {
+        return KnownVersions.warning(backend, (int) (number("server_version_num") / 10_000));
     }
 
     /// Its postgresql.conf.

@@ -16,9 +16,11 @@ import java.util.stream.Stream;
 import org.pgwatchdog.command.time.Task;
 import org.pgwatchdog.command.time.TimeLimit;
 import org.pgwatchdog.database.LocalServer;
+import org.pgwatchdog.database.timeline.KnownVersions;
 import org.pgwatchdog.replication.fitness.FindingKind;
 import org.pgwatchdog.replication.fitness.ReportFindings;
 import org.pgwatchdog.replication.hba.HbaView;
+import org.pgwatchdog.replication.inspection.PrerequisiteFindings;
 import org.pgwatchdog.replication.login.LoginProblem;
 import org.pgwatchdog.replication.login.ReplicationLogin;
 import org.pgwatchdog.replication.parameters.ServerProfile.Source;
@@ -154,6 +156,9 @@ public final class ServerReadiness {
                 .forEach(one -> one.ifPresent(found::add));
         try {
             found.addAll(volumes());
+            KnownVersions.warning(backend, server.data().version())
+                    .ifPresent(
+                            text -> found.add(PrerequisiteFindings.unknownVersion(backend, text)));
             List<String> state = state(clients.checkRoles());
             certificateExpiry(state, clients).ifPresent(found::add);
             if (backend == view.primary()) {
@@ -220,7 +225,8 @@ public final class ServerReadiness {
         return """
         SELECT current_setting('max_wal_senders')::int - (SELECT count(*) FROM pg_stat_activity
             WHERE backend_type = 'walsender' AND application_name NOT IN ('', %s)),
-          current_setting('max_replication_slots')::int - (SELECT count(*) FROM pg_replication_slots WHERE slot_name NOT IN (%s)),
+          current_setting('max_replication_slots')::int - (SELECT count(*) FROM pg_replication_slots
+            WHERE slot_name NOT IN (%s) AND slot_name !~ '^pg_repack_'),
           CASE WHEN current_setting('ssl')::bool THEN current_setting('ssl_cert_file') END,
           current_setting('is_superuser'),
           CASE WHEN NOT pg_is_in_recovery() THEN (SELECT min(application_name) FROM pg_stat_replication

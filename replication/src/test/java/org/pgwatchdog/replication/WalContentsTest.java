@@ -17,6 +17,8 @@ import org.junit.jupiter.api.Test;
 import org.pgwatchdog.database.WalPosition;
 import org.pgwatchdog.database.timeline.WalContents;
 import org.pgwatchdog.replication.report.WalEnd;
+import org.pgwatchdog.replication.rules.Report;
+import org.pgwatchdog.replication.rules.Trouble;
 import org.pgwatchdog.replication.sql.Sql;
 import org.pgwatchdog.replication.step.Polling;
 import org.pgwatchdog.session.SessionException;
@@ -183,6 +185,37 @@ final class WalContentsTest {
             assertThat(read(trio, end, end))
                     .as("an old record in a recycled page")
                     .isEqualTo(new WalEnd(end, false));
+        }
+    }
+
+    /// A running server does not read `PG_VERSION` of its data directory again.
+    @Test
+    void aFailoverUsesThePositionsOfSqlIfTheMajorVersionIsUnknown() throws Exception {
+        try (Faults faults = new Faults(new Trio().form())) {
+            Trio trio = faults.trio();
+            trio.sql(0, "INSERT INTO written VALUES (1)");
+            faults.awaitReceipt(1, 2);
+            trio.sh("echo 99 >d1/PG_VERSION; echo 99 >d2/PG_VERSION");
+            faults.lose(0);
+
+            trio.until(
+                    "a position from SQL",
+                    () ->
+                            trio.report(1).is(Report.State.STANDBY)
+                                    && !trio.report(1).receiver().streams());
+            assertThat(WalEnd.isVerified(trio.report(1))).isFalse();
+            assertThat(
+                            trio.node(1)
+                                    .readiness()
+                                    .getFirst()
+                                    .check(
+                                            ServerReadinessTest.VIEW,
+                                            ServerReadinessTest.CLIENTS,
+                                            false))
+                    .anyMatch(one -> one.trouble().cause().contains("runs PostgreSQL 99"));
+            assertThat(trio.failOver(1).failure()).isEqualTo(Trouble.NONE);
+            trio.sh("cp d0/PG_VERSION d1");
+            assertThat(trio.rows(1)).isEqualTo("1");
         }
     }
 

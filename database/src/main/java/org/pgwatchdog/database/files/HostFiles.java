@@ -27,7 +27,7 @@ public final class HostFiles {
     /// Several threads may change [#AUTO] at the same time.
     static final Object AUTO_LOCK = new Object();
 
-    /// The entries at the top of a data directory that belong to the database, in PostgreSQL 12 to 18.
+    /// The entries at the top of a data directory that belong to the database, in PostgreSQL 12 to 19.
     private static final Pattern DATABASE =
             Pattern.compile(
                     "PG_VERSION|base|global|pg_(commit_ts|dynshmem|logical|multixact|notify|replslot"

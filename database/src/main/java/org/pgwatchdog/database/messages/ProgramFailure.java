@@ -15,9 +15,10 @@ public final class ProgramFailure extends IOException {
 
     private static final Pattern ERROR = Pattern.compile("\\b(error|fatal|ERROR|FATAL): +");
 
-    /// A server's message, but not the further lines that libpq adds to it.
+    /// A server's error, but not the further lines that libpq adds to it. PostgreSQL 19 can send a warning after a successful login.
     private static final Pattern OF_SERVER =
-            Pattern.compile("(?m)^(?!(?:DETAIL|HINT|CONTEXT|QUERY):|LINE \\d|\\s).*?\\S:  (.*)");
+            Pattern.compile(
+                    "(?m)^(?!(?:WARNING|DETAIL|HINT|CONTEXT|QUERY):|LINE \\d|\\s).*?\\S:  (.*)");
 
     private final String reason;
     private final boolean timeout;

@@ -18,7 +18,7 @@ import org.pgwatchdog.database.WalPosition;
 public final class PgRewind {
     public static final String PROGRAM = "pg_rewind";
 
-    /// With `--progress`, PostgreSQL 12 to 18 print this when all is planned, immediately before the first change.
+    /// With `--progress`, PostgreSQL 12 to 19 print this when all is planned, immediately before the first change.
     public static final String BEGINNING = "need to copy";
 
     /// The program is idle while the source lists its files, and terminating it later ruins the database.

@@ -15,7 +15,7 @@ import org.pgwatchdog.database.files.Disk;
 import org.pgwatchdog.database.wal.WalFiles;
 
 /// The checks that PostgreSQL's startup process makes when it loads the state in the data directory. The layout of these files is the
-/// same from PostgreSQL 12 to 18, as far as it is read here.
+/// same from PostgreSQL 12 to 19, as far as it is read here.
 record StoredStateChecks(DataDirectory data, TrialConfiguration trial) {
     /// The offsets in a slot's file `state`, after its header and name (`ReplicationSlotOnDisk`).
     private static final int SLOT_DATABASE = 80;

@@ -17,6 +17,12 @@ public interface WalContents {
     /// @param split whether an incomplete record begins at that end, and continues in a later segment
     record Extent(WalPosition end, List<WalPosition> history, boolean damaged, boolean split) {}
 
+    /// Whether the format of this WAL is known. If it is not, [#afterReplay] must not be called, the WAL counts as intact and as containing
+    /// commits, and the other results are empty.
+    default boolean isReadable() throws IOException {
+        return true;
+    }
+
     /// Reads the WAL of a running standby. The time that this takes does not depend on the amount of unreplayed WAL.
     ///
     /// @param replayed the end of the last record that the standby has replayed

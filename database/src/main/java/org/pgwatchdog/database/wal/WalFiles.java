@@ -25,7 +25,7 @@ import org.pgwatchdog.database.programs.ControlData;
 /// Finds the end of the WAL in `pg_wal` without a running server. Reads a few pages only, because a failover waits for it.
 ///
 /// Each page begins with its own LSN, which distinguishes it from a page of a recycled or preallocated segment. The layout
-/// of page and record headers is the same from PostgreSQL 9.5 to 18. Checksums of records are not verified.
+/// of page and record headers is the same from PostgreSQL 9.5 to 19. Checksums of records are not verified.
 ///
 /// @param filesRead shows the progress of a search to another thread
 public record WalFiles(DataDirectory data, AtomicLong filesRead) {

@@ -15,6 +15,7 @@ import org.pgwatchdog.database.TimelineHistory;
 import org.pgwatchdog.database.WalPosition;
 import org.pgwatchdog.database.files.Timeouts;
 import org.pgwatchdog.database.programs.ControlData;
+import org.pgwatchdog.database.timeline.KnownVersions;
 import org.pgwatchdog.database.timeline.WalContents;
 
 /// Implements [WalContents]. It finds the end of the WAL from the last written page backward, so that damage before that page hides
@@ -28,6 +29,11 @@ public record WalInspection(WalFiles files, String name) implements WalContents 
     private static final long SEARCH_BYTES_MAX = 256 << 20;
 
     private record End(long lsn, boolean split) {}
+
+    @Override
+    public boolean isReadable() throws IOException {
+        return KnownVersions.includes(files.data().version());
+    }
 
     @Override
     public Extent afterReplay(WalPosition replayed, long received) throws IOException {
@@ -59,7 +65,7 @@ public record WalInspection(WalFiles files, String name) implements WalContents 
     @Override
     public Optional<Extent> near(WalPosition estimate) throws IOException {
         return limited(() -> {
-            if (files.findSegment().isEmpty()) {
+            if (!isReadable() || files.findSegment().isEmpty()) {
                 return Optional.empty();
             }
             long timeline = estimate.timeline();
@@ -79,20 +85,25 @@ public record WalInspection(WalFiles files, String name) implements WalContents 
 
     @Override
     public boolean isIntact(long replayed, WalPosition to) throws IOException {
-        return limited(() ->
-                reaches(
-                        replayed > 0 ? replayed : ControlData.of(files.data()).position().offset(),
-                        to,
-                        _ -> true));
+        return !isReadable()
+                || limited(() ->
+                        reaches(
+                                replayed > 0
+                                        ? replayed
+                                        : ControlData.of(files.data()).position().offset(),
+                                to,
+                                _ -> true));
     }
 
     @Override
     public boolean mayHaveCommit(long from, WalPosition to, Instant since) throws IOException {
-        return limited(() ->
-                !reaches(
-                        from,
-                        to,
-                        record -> !record.isCommit() || record.commitTime().isBefore(since)));
+        return !isReadable()
+                || limited(() ->
+                        !reaches(
+                                from,
+                                to,
+                                record ->
+                                        !record.isCommit() || record.commitTime().isBefore(since)));
     }
 
     @Override
@@ -124,6 +135,9 @@ public record WalInspection(WalFiles files, String name) implements WalContents 
     private boolean readLastSegment(
             WalPosition end, Predicate<WalCursor> wanted, Consumer<WalCursor> reader)
             throws IOException {
+        if (!isReadable()) {
+            return false;
+        }
         try (WalPages pages = new WalPages(files, end.timeline())) {
             long earliest = Math.max(0, end.offset() - SEARCH_BYTES_MAX);
             boolean found = false;

@@ -27,6 +27,7 @@ public record PrerequisiteFindings(int backend, Prerequisites server) {
                 found.add(ofRequired(lack));
             }
         }
+        server.unknownVersion().map(text -> unknownVersion(backend, text)).ifPresent(found::add);
         List<Lack> recommended = server.recommendations();
         if (!recommended.isEmpty()) {
             String lines = recommended.stream().map(Lack::line).collect(Collectors.joining(", "));
@@ -38,6 +39,12 @@ public record PrerequisiteFindings(int backend, Prerequisites server) {
                             SETUP));
         }
         return found;
+    }
+
+    /// The finding with the text of [Prerequisites#unknownVersion].
+    public static HostFinding unknownVersion(int backend, String warning) {
+        return FindingKind.SETTING_RECOMMENDED.onBackend(
+                backend, warning, "upgrade pgwatchdog, or test a failover before you rely on it");
     }
 
     private HostFinding ofRequired(Lack lack) {

@@ -35,6 +35,9 @@ record DiskPosition(ServerControl server) {
     Report ofIdleStandby(Report report) {
         WalPosition replayed = WalEnd.positionAt(report, report.server().replayed());
         try {
+            if (!server.walContents().isReadable()) {
+                return report; // SQL shows the end of the WAL when replay has reached it.
+            }
             WalContents.Extent extent =
                     server.walContents().afterReplay(replayed, report.position().offset());
             Details details = verified(report.details(), extent);

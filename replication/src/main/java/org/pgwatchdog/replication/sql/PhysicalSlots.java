@@ -13,7 +13,7 @@ import org.pgwatchdog.replication.slots.WalDisk;
 import org.pgwatchdog.replication.step.Polling;
 import org.pgwatchdog.session.SessionException;
 
-/// Reads and changes the physical replication slots of one server, in PostgreSQL 12 to 18. Blocks, with a limit. Thread-safe.
+/// Reads and changes the physical replication slots of one server, in PostgreSQL 12 to 19. Blocks, with a limit. Thread-safe.
 record PhysicalSlots(Sql sql) implements SlotSession {
     /// The WAL streamer of `pg_basebackup` is recognized by reporting no flush position. The standby may request its last segment
     /// again.
@@ -22,7 +22,7 @@ record PhysicalSlots(Sql sql) implements SlotSession {
             SELECT pg_size_bytes(current_setting('max_wal_size')),
               coalesce(pg_size_bytes(current_setting('wal_keep_size', true)), current_setting('wal_keep_segments', true)::int * segment),
               coalesce(pg_size_bytes(current_setting('max_slot_wal_keep_size', true)), -1),
-              current_setting('max_replication_slots')::int - (SELECT count(*) FROM pg_replication_slots),
+              current_setting('max_replication_slots')::int - (SELECT count(*) FROM pg_replication_slots WHERE slot_name !~ '^pg_repack_'),
               (SELECT string_agg(slot_name, ',') FROM pg_replication_slots s
                 WHERE s.xmin IS NOT NULL OR catalog_xmin IS NOT NULL OR restart_lsn IS NULL),
               application_name, write_lsn - '0/0' - segment

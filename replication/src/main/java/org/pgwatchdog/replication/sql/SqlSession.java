@@ -27,7 +27,7 @@ import org.pgwatchdog.session.PgSession;
 import org.pgwatchdog.session.PoolPassword;
 import org.pgwatchdog.session.SessionException;
 
-/// Implements [ServerSession] for PostgreSQL 12 to 18.
+/// Implements [ServerSession] for PostgreSQL 12 to 19.
 public final class SqlSession implements ServerSession {
     private static final String WRITE_IF_COMMITS_WAIT =
             "SELECT set_config('synchronous_commit', 'off', true), txid_current()"

@@ -27,7 +27,7 @@ import org.pgwatchdog.replication.rules.Trouble;
 import org.pgwatchdog.replication.rules.WalHistory;
 import org.pgwatchdog.session.SessionException;
 
-/// Asks a running server what it is, with SQL that PostgreSQL 12 to 18 understand and that `pg_monitor` may send. Thread-safe.
+/// Asks a running server what it is, with SQL that PostgreSQL 12 to 19 understand and that `pg_monitor` may send. Thread-safe.
 public final class StatusQueries {
     /// The startup process has replayed all that it can, and waits for more.
     private static final String WAITS =
@@ -97,11 +97,12 @@ public final class StatusQueries {
                     current_setting('recovery_target_name'), current_setting('recovery_target_time'),
                     current_setting('recovery_target_xid')) <> '' THEN current_setting('recovery_target_action') END\
                 """),
+        /// PostgreSQL 19 manages the slot `pg_conflict_detection` itself.
         SLOTS(
                 """
                 (SELECT string_agg(concat_ws(' ', slot_name, active, greatest(position - restart_lsn, 0),
                     coalesce(to_jsonb(s) ->> 'wal_status' = 'lost', false)), ',' ORDER BY slot_name)
-                  FROM pg_replication_slots s WHERE slot_type = 'physical' AND NOT temporary)\
+                  FROM pg_replication_slots s WHERE slot_type = 'physical' AND NOT temporary AND slot_name <> 'pg_conflict_detection')\
                 """),
         /// A synchronized slot is temporary until it can be used after a promotion.
         LOGICAL_SLOTS(
@@ -164,7 +165,8 @@ public final class StatusQueries {
                             FROM (SELECT *, CASE WHEN standby THEN greatest(pg_last_wal_receive_lsn(), pg_last_wal_replay_lsn())
                                 ELSE pg_current_wal_flush_lsn() END AS position
                             FROM (SELECT standby, CASE WHEN NOT standby THEN 'ABSENT' ELSE coalesce(
-                                (SELECT CASE WHEN status = 'streaming' AND NOT %s THEN 'STREAMING' ELSE 'BUSY' END FROM pg_stat_wal_receiver),
+                                (SELECT CASE WHEN status = 'streaming' AND NOT %s THEN 'STREAMING' ELSE 'BUSY' END FROM pg_stat_wal_receiver
+                                    WHERE status IS DISTINCT FROM 'connecting' OR sender_host IS NOT NULL),
                                 CASE WHEN pg_last_wal_receive_lsn() IS NOT NULL OR %s THEN 'ABSENT' ELSE 'REPLAYS_FILES' END) END AS receiver_activity
                             FROM (SELECT pg_is_in_recovery() AS standby OFFSET 0) role OFFSET 0) receiver OFFSET 0) server\
                             """

@@ -286,6 +286,7 @@ final class PostgresChanges {
         if (!copied) {
             noteKeptRole(backend, isStandby || server.data().isMarkedStandby());
         }
+        needs.unknownVersion().ifPresent(text -> report.add("warning: " + text));
         List<Prerequisites.Lack> lacks = lacks(needs, copied);
         for (ReplicationPlan.Member source : plan.members()) {
             if (copied && !isToBeCopied(source.backend())) {
