@@ -8,6 +8,7 @@ module org.pgwatchdog.command {
     exports org.pgwatchdog.command;
     exports org.pgwatchdog.command.time;
     exports org.pgwatchdog.command.files to
+            org.pgwatchdog.replication,
             org.pgwatchdog.bridge,
             org.pgwatchdog.database;
     exports org.pgwatchdog.command.progress to

@@ -30,6 +30,7 @@ import org.pgwatchdog.database.messages.ProgramFailure;
 import org.pgwatchdog.database.process.Postmaster;
 import org.pgwatchdog.database.process.PrimaryRestart;
 import org.pgwatchdog.database.process.Processes;
+import org.pgwatchdog.database.process.RefusedConnections;
 import org.pgwatchdog.database.process.Shutdown;
 import org.pgwatchdog.database.process.StartupProcess;
 import org.pgwatchdog.database.process.StuckShutdown;
@@ -576,6 +577,15 @@ public final class LocalServer implements ServerControl {
     @Override
     public boolean hasWalReceiver() throws IOException {
         return data.postmaster().filter(WalReceivers::exists).isPresent();
+    }
+
+    /// Ends the connections without a startup packet that keep the server from restarting after a crash. Only for pgwatchdog's own modules.
+    public void dismissSilentClients() {
+        try {
+            data.postmaster().ifPresent(RefusedConnections::terminateBeforeRestart);
+        } catch (IOException _) {
+            // The server's report says what is wrong with its files.
+        }
     }
 
     /// Terminates its WAL receiver, if it has one, and waits briefly for that process to exit.

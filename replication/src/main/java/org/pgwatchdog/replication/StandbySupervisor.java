@@ -7,6 +7,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 import org.pgwatchdog.command.scheduling.Scheduler;
 import org.pgwatchdog.command.time.PeriodicWatch;
+import org.pgwatchdog.database.LocalServer;
 import org.pgwatchdog.replication.archive.ArchiveBacklog;
 import org.pgwatchdog.replication.archive.InheritedWal;
 import org.pgwatchdog.replication.report.WalEnd;
@@ -56,6 +57,7 @@ final class StandbySupervisor implements AutoCloseable {
     private final AtomicReference<Upkeep.Order> ordered = new AtomicReference<>(Upkeep.Order.NONE);
     private volatile Trouble trouble = Trouble.NONE;
     private volatile Trouble discardedCommits = Trouble.NONE;
+    private volatile boolean lacksFiles;
     private volatile boolean busy;
     private volatile boolean rewinds;
     private volatile boolean closed;
@@ -188,12 +190,20 @@ final class StandbySupervisor implements AutoCloseable {
                 stillBusy);
     }
 
+    private void reviewLocalServer(LocalServer server, Report own) {
+        lacksFiles = new MissingFilesMark(server.data().path()).read().isPresent();
+        if (!own.answers()) {
+            server.dismissSilentClients();
+        }
+    }
+
     private Report withNodeFlags(Report report) {
         Details details =
                 databases.limits().isEligible(backend)
                         ? report.details()
                         : report.details().with(Flag.NEVER_PROMOTED);
         details = databases.isRemote(backend) ? details.with(Flag.REMOTE) : details;
+        details = lacksFiles ? details.with(Flag.LACKS_FILES) : details;
         boolean unfenced = cluster.isInMaintenance() && database.local().isPresent();
         return report.with(unfenced ? details.with(Flag.MAINTENANCE) : details);
     }
@@ -249,6 +259,7 @@ final class StandbySupervisor implements AutoCloseable {
                 upkeep.next(Polling.since(started), view, own, source.report(), source.history());
         publish();
         discardedCommits = returning.warning();
+        database.installed().ifPresent(server -> reviewLocalServer(server, own));
         tellNewWarnings(withWarnings(own));
         if (view.inTouch() && own.streamsFrom(view.primary())) {
             backlog.ifPresent(it -> it.advance(own.timeline()));

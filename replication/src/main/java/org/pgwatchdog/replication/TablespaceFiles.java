@@ -2,10 +2,12 @@ package org.pgwatchdog.replication;
 
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.pgwatchdog.command.time.TimeLimit;
 import org.pgwatchdog.replication.fitness.FindingKind;
@@ -36,77 +38,70 @@ record TablespaceFiles(ReplicationPlan plan, ReplicationPlan.Member own, Path da
             "SELECT dattablespace, oid FROM pg_database WHERE dattablespace <> 1663 AND datconnlimit <> -2";
 
     Optional<HostFinding> check(List<String> databases) throws IOException {
+        var mark = new MissingFilesMark(data);
+        Optional<String> missing = mark.read();
+        if (missing.isEmpty()) {
+            missing = find(databases);
+            if (missing.isPresent()) {
+                mark.set(missing.get());
+            }
+        }
+        int backend = own.backend();
+        return missing.map(file ->
+                FindingKind.SERVER_CANNOT_SERVE.onBackend(
+                        backend,
+                        "backend "
+                                + backend
+                                + " lacks "
+                                + file
+                                + " in a tablespace or has missed changes to it, so it may have started without that volume",
+                        "stop that server and mount the volume; its files are out of date, so then run: pgwatchdog database copy "
+                                + backend));
+    }
+
+    private Optional<String> find(List<String> databases) throws IOException {
         try (Stream<Path> links = Files.list(data.resolve("pg_tblspc"))) {
             if (links.findAny().isEmpty()) {
                 return Optional.empty();
             }
         }
         var time = new TimeLimit(LIMIT);
-        int backend = own.backend();
-        return missingDatabase()
+        return firstMissing(
+                        ReplicationPlan.DATABASE,
+                        DATABASES,
+                        row -> !hasDirectory(row.getFirst(), row.getLast()))
+                .map(row -> "the database with OID " + row.getLast())
                 .or(() ->
                         databases.stream()
                                 .takeWhile(_ -> !time.spent())
                                 .flatMap(name -> missingIn(name).stream())
-                                .findFirst())
-                .map(file ->
-                        FindingKind.SERVER_CANNOT_SERVE.onBackend(
-                                backend,
-                                "backend "
-                                        + backend
-                                        + " lacks "
-                                        + file
-                                        + " in a tablespace, so it may have started without that volume",
-                                "stop that server and mount the volume; its files are out of date, so then run: pgwatchdog database copy "
-                                        + backend));
-    }
-
-    private Optional<String> missingDatabase() {
-        try (Sql session = session(ReplicationPlan.DATABASE)) {
-            List<List<String>> missing =
-                    session.ask(DATABASES).stream()
-                            .filter(row -> !hasDirectory(row.getFirst(), row.getLast()))
-                            .toList();
-            return missing.isEmpty()
-                    ? Optional.empty()
-                    : session.ask(DATABASES).stream()
-                            .filter(missing::contains)
-                            .findFirst()
-                            .map(row -> "the database with OID " + row.getLast());
-        } catch (SessionException _) {
-            return Optional.empty(); // Other checks report failed logins.
-        }
+                                .findFirst());
     }
 
     private boolean hasDirectory(String tablespace, String database) {
         try (Stream<Path> versions = Files.list(data.resolve("pg_tblspc").resolve(tablespace))) {
             return versions.anyMatch(
                     version -> Files.exists(version.resolve(database).resolve("PG_VERSION")));
-        } catch (IOException _) {
-            return false;
+        } catch (IOException e) {
+            return !(e instanceof NoSuchFileException);
         }
     }
 
-    /// The catalog is read again, because the replay may have dropped the relation meanwhile.
     private Optional<String> missingIn(String database) {
-        try (Sql session = session(database)) {
-            List<List<String>> missing =
-                    session.ask(FILES).stream()
-                            .filter(row -> Files.notExists(data.resolve(row.getFirst())))
-                            .toList();
+        return firstMissing(database, FILES, row -> Files.notExists(data.resolve(row.getFirst())))
+                .map(row -> "the file " + row.getFirst() + " of the database " + database);
+    }
+
+    /// The catalog is read again, because the replay may have dropped the object meanwhile.
+    private Optional<List<String>> firstMissing(
+            String database, String query, Predicate<List<String>> isMissing) {
+        try (Sql session = PrimaryComparison.session(plan, own, database)) {
+            List<List<String>> missing = session.ask(query).stream().filter(isMissing).toList();
             return missing.isEmpty()
                     ? Optional.empty()
-                    : session.ask(FILES).stream()
-                            .filter(missing::contains)
-                            .findFirst()
-                            .map(row ->
-                                    "the file " + row.getFirst() + " of the database " + database);
+                    : session.ask(query).stream().filter(missing::contains).findFirst();
         } catch (SessionException _) {
-            return Optional.empty();
+            return Optional.empty(); // Other checks report failed logins.
         }
-    }
-
-    private Sql session(String database) {
-        return PrimaryComparison.session(plan, own, database);
     }
 }

@@ -10,15 +10,18 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.pgwatchdog.replication.fitness.FindingKind;
 import org.pgwatchdog.replication.rules.ClusterView;
+import org.pgwatchdog.replication.rules.Fitness;
+import org.pgwatchdog.replication.rules.HostFinding;
 import org.pgwatchdog.replication.rules.HostFinding.Result;
 import org.pgwatchdog.replication.rules.HostFinding.Step;
+import org.pgwatchdog.replication.rules.Report;
 import org.pgwatchdog.replication.rules.Trouble.Code;
 
 /// The readiness checks on real servers.
 @Tag("slow")
 final class ServerReadinessTest {
-    private static final ClusterView VIEW = new ClusterView(true, false, 0, Set.of(0, 1, 2));
-    private static final ServerReadiness.Clients CLIENTS =
+    static final ClusterView VIEW = new ClusterView(true, false, 0, Set.of(0, 1, 2));
+    static final ServerReadiness.Clients CLIENTS =
             new ServerReadiness.Clients(
                     List.of(), List.of(InetAddress.ofLiteral("127.0.0.1")), false, false);
 
@@ -154,6 +157,27 @@ final class ServerReadinessTest {
                         assertThat(one.trouble().toString())
                                 .contains("lacks the file pg_tblspc/", "database copy 1");
                     });
+
+            // As when the volume is mounted afterwards.
+            trio.sh("touch d1/" + trio.sql(1, "SELECT pg_relation_filepath('cold')"));
+            assertThat(standby.check(VIEW, CLIENTS, true))
+                    .extracting(HostFinding::kind)
+                    .containsExactly(FindingKind.SERVER_CANNOT_SERVE);
+            trio.until(
+                    "the objection",
+                    () ->
+                            Fitness.objection(
+                                            trio.node(0)
+                                                    .carryOut(Order.of(Order.Kind.LOOK, 1))
+                                                    .report(),
+                                            Report.unknown(0))
+                                    .filter(text -> text.contains("tablespace"))
+                                    .isPresent());
+
+            assertThat(trio.node(0).carryOut(Order.of(Order.Kind.COPY, 1)).succeeded()).isTrue();
+            trio.until(
+                    "the base backup",
+                    () -> new MissingFilesMark(trio.server(1).data().path()).read().isEmpty());
         }
     }
 }

@@ -56,11 +56,16 @@ public final class ProcessStat {
 
     /// Whether the process has exited, and is waiting for its parent to notice that.
     public static boolean isZombie(long pid) {
+        return state(pid) == 'Z';
+    }
+
+    /// The state of a process; 0 if there is none.
+    static char state(long pid) {
         try {
             byte[] text = Files.readAllBytes(file(pid, "stat"));
-            return state(text, text.length) == 'Z';
+            return state(text, text.length);
         } catch (IOException _) {
-            return false;
+            return 0;
         }
     }
 

@@ -1,11 +1,15 @@
 package org.pgwatchdog.database.process;
 
+import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.regex.Pattern;
 
-/// The dead-end children of a postmaster that is shutting down, which exist only to refuse a connection. Before PostgreSQL 18, the
-/// postmaster does not signal them, even in an immediate shutdown. A silent client therefore delays its exit by `authentication_timeout`.
-final class RefusedConnections {
+/// The dead-end children of a postmaster that is shutting down or restarting, which exist only to refuse a connection. Before PostgreSQL 18, the
+/// postmaster does not signal them, even in an immediate shutdown. A silent client therefore delays it by `authentication_timeout`.
+public final class RefusedConnections {
+    private static final Duration SILENCE = Duration.ofSeconds(3);
+
     /// The logging collector outlives the postmaster.
     private static final Pattern LOGGER = Pattern.compile("postgres: (.*: )?logger( process)?");
 
@@ -16,7 +20,15 @@ final class RefusedConnections {
     static void terminateIfLast(Postmaster postmaster) {
         ProcessHandle.of(postmaster.pid())
                 .filter(_ -> ProcessStat.isAlive(postmaster))
-                .ifPresent(RefusedConnections::terminateIfLast);
+                .ifPresent(process -> terminateIfLast(process, Instant.MAX));
+    }
+
+    /// The same for a postmaster that restarts after a crash. Its new startup process also has its title for a moment, so only older
+    /// children are terminated.
+    public static void terminateBeforeRestart(Postmaster postmaster) {
+        ProcessHandle.of(postmaster.pid())
+                .filter(_ -> ProcessStat.isAlive(postmaster))
+                .ifPresent(process -> terminateIfLast(process, Instant.now().minus(SILENCE)));
     }
 
     /// The children besides these and the logging collector.
@@ -31,15 +43,20 @@ final class RefusedConnections {
                 .toList();
     }
 
-    private static void terminateIfLast(ProcessHandle postmaster) {
+    private static void terminateIfLast(ProcessHandle postmaster, Instant startedBefore) {
         String title = WalReceivers.titleOf(postmaster);
-        List<ProcessHandle> children =
+        List<ProcessHandle> silent =
                 postmaster
                         .children()
-                        .filter(child -> !LOGGER.matcher(WalReceivers.titleOf(child)).matches())
+                        .filter(child -> WalReceivers.titleOf(child).equals(title))
+                        .filter(child ->
+                                child.info()
+                                        .startInstant()
+                                        .filter(startedBefore::isAfter)
+                                        .isPresent())
                         .toList();
-        if (children.stream().map(WalReceivers::titleOf).allMatch(title::equals)) {
-            children.forEach(ProcessHandle::destroy);
+        if (otherChildren(postmaster).isEmpty()) {
+            silent.forEach(ProcessHandle::destroy);
         }
     }
 }

@@ -1,7 +1,5 @@
 package org.pgwatchdog.database.process;
 
-import java.io.IOException;
-import java.nio.file.Files;
 import java.util.List;
 import java.util.regex.Pattern;
 
@@ -12,7 +10,7 @@ public final class StuckShutdown {
 
     private StuckShutdown() {}
 
-    /// Whether only the checkpointer is left, and it sleeps. In a sound shutdown, that lasts for a moment at most.
+    /// Whether only the checkpointer is left, and it sleeps without waiting for the disk. In a sound shutdown, that lasts for a moment at most.
     public static boolean seemsStuck(Postmaster postmaster) {
         List<ProcessHandle> children =
                 ProcessHandle.of(postmaster.pid())
@@ -20,16 +18,6 @@ public final class StuckShutdown {
                         .orElse(List.of());
         return children.size() == 1
                 && CHECKPOINTER.matcher(WalReceivers.titleOf(children.getFirst())).matches()
-                && isSleeping(children.getFirst());
-    }
-
-    /// A process that waits for the disk has another state.
-    private static boolean isSleeping(ProcessHandle process) {
-        try {
-            byte[] text = Files.readAllBytes(ProcessStat.file(process.pid(), "stat"));
-            return ProcessStat.state(text, text.length) == 'S';
-        } catch (IOException _) {
-            return false;
-        }
+                && ProcessStat.state(children.getFirst().pid()) == 'S';
     }
 }

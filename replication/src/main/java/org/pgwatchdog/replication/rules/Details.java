@@ -102,7 +102,9 @@ public record Details(
         /// Its WAL ends in an incomplete record that continues in a later segment, from which it would begin to stream.
         SPLIT_RECORD,
         /// This standby accepts no connections, and its node has stopped its WAL receiver through its files. Its position is final.
-        DISCONNECTED
+        DISCONNECTED,
+        /// This server has replayed WAL without files of a tablespace, and has not been rebuilt since.
+        LACKS_FILES
     }
 
     public Details {

@@ -45,6 +45,11 @@ public final class Fitness {
         if (standby.has(Flag.REMOTE)) {
             return Optional.of("it is at another site; see pgwatchdog site switchover --help");
         }
+        if (standby.has(Flag.LACKS_FILES) && !standby.has(Flag.ISOLATED)) {
+            return Optional.of(
+                    "it has run without files of a tablespace; to accept their loss, run: pgwatchdog database promote --force --to "
+                            + standby.backend());
+        }
         // A primary that was restarted as a standby may be promoted again, whatever its priority.
         if (standby.has(Flag.NEVER_PROMOTED) && !standby.has(Flag.ISOLATED)) {
             return Optional.of("backend_failover_priority" + standby.backend() + " is 0");
