@@ -292,8 +292,8 @@ final class EscalationRunner implements Driver.Vip {
     }
 
     /// Carries out later orders by the new configuration. While the VIP may be up,
-    /// the old way of dropping it stays, because only that knows what is to be undone. The time limit and
-    /// `wd_de_escalation_command` change at once.
+    /// the old way of dropping it stays, because only that knows what is to be undone. The time limit changes at once, and so does
+    /// `wd_de_escalation_command` unless it is removed or `wd_escalation_command` changes too.
     synchronized void use(Setup newer, Duration newLimit) {
         boolean overlapped = mayOverlap();
         limit = newLimit;

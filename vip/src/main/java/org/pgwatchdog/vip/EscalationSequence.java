@@ -15,7 +15,7 @@ import org.pgwatchdog.command.time.Waits;
 /// a warning. But `wd_escalation_command` holds the address up for [#HEAD_START] at most, and then runs beside it: Pgpool-II's
 /// own example asks each other host by ssh and waits five seconds for one that is down. A step-down ends such a
 /// command. `wd_de_escalation_command` may take `vip_command_timeout`, but at most half of the whole limit, so that
-/// the rest is left for the virtual IP.  The native first step, clearing the query cache, is left to the caller. Thread-safe if
+/// the rest is left for the virtual IP. The native first step, clearing the query cache, is left to the caller. Thread-safe if
 /// its parts are; blocks.
 public final class EscalationSequence {
     /// Longer than the same script needs if all hosts are up.

@@ -91,9 +91,7 @@ public final class PoolSupervisor {
         cause.filter(_ -> isNew).ifPresent(text -> notices.tell(CODE, NoticeLevel.ERROR, text));
         if (cause.isPresent() && mayRestart && nextRestart.spent()) {
             nextRestart = new TimeLimit(RESTART);
-            if (UnitRequests.send("pgpool restart", RESTART)
-                    .filter(CommandOutcome::succeeded)
-                    .isPresent()) {
+            if (restartPool()) {
                 defect = Optional.empty();
                 notices.tell(CODE, NoticeLevel.INFO, name() + " has been restarted");
             }
@@ -129,5 +127,12 @@ public final class PoolSupervisor {
 
     private String name() {
         return "Pgpool-II on node " + settings.get().cluster().localId();
+    }
+
+    /// Has systemd restart Pgpool-II, and returns whether that has succeeded. Blocks, with a limit.
+    static boolean restartPool() {
+        return UnitRequests.send("pgpool restart", RESTART)
+                .filter(CommandOutcome::succeeded)
+                .isPresent();
     }
 }

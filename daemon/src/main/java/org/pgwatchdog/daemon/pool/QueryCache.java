@@ -9,7 +9,6 @@ import org.pgwatchdog.bridge.conf.WatchdogSettings;
 import org.pgwatchdog.bridge.health.Login;
 import org.pgwatchdog.bridge.pcp.PcpAccepted;
 import org.pgwatchdog.bridge.pcp.PcpOutcome;
-import org.pgwatchdog.command.CommandOutcome;
 import org.pgwatchdog.command.time.Task;
 import org.pgwatchdog.core.effect.NoticeLevel;
 import org.pgwatchdog.core.model.ClusterSnapshot;
@@ -20,7 +19,6 @@ import org.pgwatchdog.daemon.files.OwnFiles;
 import org.pgwatchdog.daemon.status.NoticeLog;
 import org.pgwatchdog.daemon.wiring.LifecheckWiring;
 import org.pgwatchdog.daemon.wiring.RunOptions;
-import org.pgwatchdog.database.service.UnitRequests;
 import org.pgwatchdog.lifecheck.detect.ProcessSight;
 import org.pgwatchdog.lifecheck.probe.LocalPgpoolProbe;
 import org.pgwatchdog.session.LoginLine;
@@ -41,7 +39,7 @@ public final class QueryCache {
     private static final Duration SETTLED = Duration.ofSeconds(3);
 
     private static final Duration ANSWER = Duration.ofSeconds(3);
-    private static final Duration RESTART = Duration.ofSeconds(20);
+
     private static final long NONE = 0;
     private static final int FILE_BYTES_MAX = 32;
 
@@ -109,13 +107,12 @@ public final class QueryCache {
         if (serves) {
             usedBy = pid;
             hasTriedRestart = false;
-        } else if (standsBy
-                && pid != NONE
-                && pid == usedBy
-                && !hasTriedRestart
-                && empty(mayRestart)
-                && standsBy) {
-            usedBy = NONE;
+        } else if (standsBy && pid != NONE && pid == usedBy && !hasTriedRestart) {
+            boolean isEmpty = empty(mayRestart);
+            // A takeover may have begun meanwhile.
+            if (isEmpty && standsBy) {
+                usedBy = NONE;
+            }
         }
         store(usedBy);
     }
@@ -131,10 +128,7 @@ public final class QueryCache {
         if (!(request instanceof PcpOutcome.Refused<PcpAccepted>) || !mayRestart || !standsBy) {
             return false;
         }
-        boolean restarted =
-                UnitRequests.send("pgpool restart", RESTART)
-                        .filter(CommandOutcome::succeeded)
-                        .isPresent();
+        boolean restarted = PoolSupervisor.restartPool();
         hasTriedRestart = !restarted;
         notices.tell(
                 CODE,

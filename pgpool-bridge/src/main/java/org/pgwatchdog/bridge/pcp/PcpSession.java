@@ -195,13 +195,7 @@ final class PcpSession extends SimpleChannelInboundHandler<PcpFrame> {
     }
 
     private static ClusterCommand.Argument argumentFor(PcpRequest.StopMode mode) {
-        return new ClusterCommand.Argument(
-                "mode",
-                switch (mode) {
-                    case SMART -> "s";
-                    case FAST -> "f";
-                    case IMMEDIATE -> "i";
-                });
+        return new ClusterCommand.Argument("mode", String.valueOf(mode.code()));
     }
 
     private void giveSalt(PcpRequest request) {

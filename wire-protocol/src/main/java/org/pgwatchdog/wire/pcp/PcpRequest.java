@@ -99,7 +99,8 @@ public sealed interface PcpRequest {
             this.code = code;
         }
 
-        char code() {
+        /// The letter by which PCP and the watchdog name this mode.
+        public char code() {
             return code;
         }
     }
