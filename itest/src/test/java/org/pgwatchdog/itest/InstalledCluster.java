@@ -360,6 +360,11 @@ final class InstalledCluster implements AutoCloseable {
                         && Objects.equals(known.slot(), "pgwatchdog_" + backend.id());
     }
 
+    /// Repeats a script until its whole output matches the pattern.
+    void awaitOutput(int id, String script, String pattern) {
+        await(script, () -> Optional.of(sh(id, script)).filter(text -> !text.matches(pattern)));
+    }
+
     /// Waits until another backend than this one is the primary.
     void awaitSuccessorOf(int old) {
         await(

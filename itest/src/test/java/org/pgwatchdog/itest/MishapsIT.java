@@ -265,9 +265,7 @@ class MishapsIT {
     }
 
     private void awaitOutput(String script, String pattern) {
-        cluster.await(
-                script,
-                () -> Optional.of(cluster.sh(HOST, script)).filter(text -> !text.matches(pattern)));
+        cluster.awaitOutput(HOST, script, pattern);
     }
 
     private void awaitLogin() {

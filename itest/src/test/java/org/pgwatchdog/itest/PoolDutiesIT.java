@@ -36,9 +36,10 @@ class PoolDutiesIT {
             cluster.sh(
                     host,
                     """
-                    printf '%%s\\n' 'memory_cache_enabled = on' 'clear_memqcache_on_escalation = on' \\
+                    printf '%%s\\n' 'memory_cache_enabled = on' \\
                         "memqcache_oiddir = '/var/log/postgresql/oiddir'" >>/etc/pgpool2/pgpool.conf
-                    printf '%%s\\n' "trusted_servers = 'pg1'" 'wd_interval = 1' "trusted_server_command = 'true %%h'" >>%s
+                    printf '%%s\\n' "trusted_servers = 'pg1'" 'wd_interval = 1' "trusted_server_command = 'true %%h'" \\
+                        'memory_cache_enabled = off' 'memqcache_method = memcached' 'clear_memqcache_on_escalation = off' >>%s
                     systemctl restart pgpool2 pgwatchdog
                     """
                             .formatted(OWN_FILE));
@@ -59,15 +60,28 @@ class PoolDutiesIT {
     @Test
     @Order(1)
     void theQueryCacheOfAFormerLeaderIsEmptied() {
+        for (int host : HOSTS) {
+            assertThat(
+                            cluster.sh(
+                                    host,
+                                    """
+                                    sed -i -E '/memory_cache|memqcache/d' %1$s
+                                    echo 'clear_memqcache_on_escalation = on' >>%1$s
+                                    pgwatchdog reload
+                                    """
+                                            .formatted(OWN_FILE)))
+                    .contains(
+                            "applied: clear_memqcache_on_escalation, memory_cache_enabled, memqcache_method");
+        }
         lead(1);
-        awaitOutput(1, query(1, BALANCE), "100\n");
+        cluster.awaitOutput(1, query(1, BALANCE), "100\n");
         cluster.sql(0, "UPDATE account SET balance = 0");
         assertThat(cluster.sh(1, query(1, BALANCE))).as("from the cache").isEqualTo("100\n");
 
         lead(2);
 
-        awaitOutput(1, query(1, BALANCE), "0\n");
-        awaitOutput(1, "pgwatchdog events", "(?s).*QUERY_CACHE.*");
+        cluster.awaitOutput(1, query(1, BALANCE), "0\n");
+        cluster.awaitOutput(1, "pgwatchdog events", "(?s).*QUERY_CACHE.*");
     }
 
     @Test
@@ -83,27 +97,98 @@ class PoolDutiesIT {
                             .formatted(OWN_FILE));
         }
 
-        assertThat(
-                        cluster.sh(
-                                0,
-                                """
-                                echo "admin:$(pg_md5 secret)" >>/etc/pgpool2/pcp.conf
-                                (umask 077; echo '*:*:admin:secret' >/root/pcppass)
-                                PCPPASSFILE=/root/pcppass pcp_reload_config --scope=cluster -h localhost -p 9897 -U admin -w
-                                """))
-                .contains("Command Successful");
+        assertThat(pcp(0, "pcp_reload_config --scope=cluster")).contains("Command Successful");
 
         for (int host : HOSTS) {
-            awaitOutput(
+            cluster.awaitOutput(
                     host,
                     query(host, "SELECT 1"),
                     "(?s).*(pool_hba.conf|reject|authentication failed).*");
-            awaitOutput(host, "ls /var/lib/pgwatchdog", "(?s).*pinged-pg1.*");
-            awaitOutput(
+            cluster.awaitOutput(host, "ls /var/lib/pgwatchdog", "(?s).*pinged-pg1.*");
+            cluster.awaitOutput(
                     host,
                     "journalctl -u pgwatchdog -o cat | grep -m 1 -o ' DEBUG ' || :",
                     " DEBUG \n");
         }
+    }
+
+    @Test
+    @Order(3)
+    void aReloadMakesTheLeaderFollowThePrimary() {
+        lead(2);
+        for (int host : HOSTS) {
+            cluster.sh(
+                    host,
+                    "sed -i 1d /etc/pgpool2/pool_hba.conf; printf '%s\\n' 'wd_log_level = info' 'leader_follows_primary = on' >>"
+                            + OWN_FILE);
+        }
+
+        pcp(0, "pcp_reload_config --scope=cluster");
+
+        cluster.await(
+                "the leader on the primary's host",
+                () ->
+                        Optional.of(cluster.network().holders())
+                                .filter(holders -> !Set.copyOf(holders).equals(Set.of(0)))
+                                .map(Object::toString));
+    }
+
+    @Test
+    @Order(4)
+    void aLoginToPcpThatBreaksWhileThePoolIsIdleIsReported() {
+        cluster.sh(1, "sed -i.good '/^pgwatchdog/d' /etc/pgpool2/pcp.conf");
+        cluster.awaitOutput(1, "pgwatchdog status || :", "(?s).*PCP.*");
+
+        cluster.sh(1, "mv /etc/pgpool2/pcp.conf.good /etc/pgpool2/pcp.conf");
+        cluster.awaitOutput(1, "pgwatchdog status | grep -c PCP || :", "0\n");
+    }
+
+    @Test
+    @Order(5)
+    void aStopForTheClusterEndsEveryPool() {
+        HOSTS.forEach(host -> cluster.machine(host).expectDaemonExit());
+
+        pcp(0, "pcp_stop_pgpool -m fast --scope=cluster");
+
+        HOSTS.forEach(host ->
+                cluster.awaitOutput(host, "systemctl is-active pgpool2 || :", "inactive\n"));
+    }
+
+    /// Without fencing, nothing else keeps a returning Pgpool-II from a former primary.
+    @Test
+    @Order(6)
+    void aPoolThatHasMissedADetachmentStartsWithTheStatusOfTheCluster() {
+        for (int host : HOSTS) {
+            cluster.sh(
+                    host,
+                    """
+                    systemctl stop pgwatchdog
+                    sed -i -E '/^(manage_replication|replication_|bridge_mode|bridge_primary_only|leader_follows_primary|watchdog_stored)/d' %1$s
+                    echo 'primary_fencing = off' >>%1$s
+                    echo 'memory_cache_enabled = off' >>/etc/pgpool2/pgpool.conf
+                    rm -rf /var/lib/pgwatchdog/* /var/log/postgresql/pgpool_status
+                    pgwatchdog setup --edit-pgpool
+                    systemctl daemon-reload
+                    """
+                            .formatted(OWN_FILE));
+        }
+        cluster.sh(0, "systemctl start pgpool2 pgwatchdog");
+        assertThat(cluster.machine(0).journal("pgpool2"))
+                .as("without a leader")
+                .contains("starts with its own");
+        List.of(1, 2).forEach(host -> cluster.sh(host, "systemctl start pgpool2 pgwatchdog"));
+        cluster.awaitOutput(2, "pgwatchdog status | grep -cE ':5432 +up' || :", "3\n");
+        cluster.sh(2, "systemctl stop pgpool2 pgwatchdog");
+        cluster.awaitOutput(0, "pgwatchdog status || :", "(?s).*LEADER.*");
+        pcp(0, "pcp_detach_node -n 1");
+        cluster.awaitOutput(0, "sed -n 2p /var/log/postgresql/pgpool_status", "down\n");
+
+        cluster.sh(2, "systemctl start pgpool2 pgwatchdog");
+
+        cluster.awaitOutput(
+                2,
+                "journalctl -u pgpool2 -o cat _SYSTEMD_INVOCATION_ID=$(systemctl show -P InvocationID pgpool2)",
+                "(?s).*reading status file: 1 th backend is set to down status.*");
     }
 
     private void lead(int host) {
@@ -129,9 +214,15 @@ class PoolDutiesIT {
                 .formatted(host + 1, statement);
     }
 
-    private void awaitOutput(int host, String script, String pattern) {
-        cluster.await(
-                script,
-                () -> Optional.of(cluster.sh(host, script)).filter(text -> !text.matches(pattern)));
+    private String pcp(int host, String command) {
+        return cluster.sh(
+                host,
+                """
+                grep -q ^admin: /etc/pgpool2/pcp.conf || echo "admin:$(pg_md5 secret)" >>/etc/pgpool2/pcp.conf
+                export PCPPASSFILE=$(mktemp)
+                echo '*:*:admin:secret' >"$PCPPASSFILE"
+                %s -h localhost -p 9897 -U admin -w
+                """
+                        .formatted(command));
     }
 }

@@ -141,7 +141,13 @@ final class BridgeParts {
         boolean streaming = bridge.clusteringMode() == ClusteringMode.STREAMING_REPLICATION;
         var sessions = new PoolSessions(traces, endpoints, new KernelReset());
         return pcp().map(client ->
-                        new PcpPool(client, traces, sessions, entrance(), streaming).holding(hold))
+                        new PcpPool(client, traces, sessions, entrance(), streaming)
+                                .holding(hold)
+                                .withLoginFiles(
+                                        List.of(
+                                                bridge.pcpPassfile().orElse(secrets.pcpPassfile()),
+                                                all.usualPcpConf()))
+                                .afterLeavingStatus(PoolStatusMark.of(System.getenv())::set))
                 .<PoolAccess>map(
                         pool -> all.replication().managed() ? pool.withLimitedStartup() : pool)
                 .orElseGet(NoPool::new);

@@ -1,5 +1,6 @@
 package org.pgwatchdog.bridge.access;
 
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -34,6 +35,8 @@ public final class PcpPool implements PoolAccess {
     private final boolean statisticsNamePrimary;
     private Optional<StartupSearch> startup = Optional.empty();
     private ClientHold hold = ClientHold.none();
+    private List<Path> loginFiles = List.of();
+    private Runnable statusLeft = () -> {};
     private volatile PcpNode.Layout layout = PcpNode.Layout.V4_3;
     private volatile String seen = "";
     private volatile boolean hadChanges;
@@ -160,7 +163,11 @@ public final class PcpPool implements PoolAccess {
     @Override
     public Optional<String> sign() {
         boolean hasChanged = pcpProcess.filter(process -> !process.exists()).isPresent();
-        return traces.sign().map(files -> hasChanged ? files + " changed" : files);
+        return traces.sign()
+                .map(files ->
+                        files
+                                + loginFiles.stream().map(PoolTraces::version).toList()
+                                + (hasChanged ? " changed" : ""));
     }
 
     @Override
@@ -173,9 +180,23 @@ public final class PcpPool implements PoolAccess {
         return traces.isStatusFileCurrent();
     }
 
+    /// Sets the files on which the login depends. An idle pool is queried when one of them changes, so that a broken login is noticed before a
+    /// failover needs it. Call this before the first use.
+    public PcpPool withLoginFiles(List<Path> files) {
+        loginFiles = List.copyOf(files);
+        return this;
+    }
+
+    /// Sets what is done each time that [#leaveStatus] has ended. Call this before the first use.
+    public PcpPool afterLeavingStatus(Runnable action) {
+        statusLeft = action;
+        return this;
+    }
+
     @Override
     public void leaveStatus(BackendStatuses statuses) {
         traces.leaveStatus(statuses);
+        statusLeft.run();
     }
 
     @Override

@@ -71,14 +71,19 @@ public record PoolTraces(Path pidFile, Path statusFile) {
     }
 
     /// Writes the status with which a pgpool that does not run will start (native `read_status_file`). Otherwise it would
-    /// serve its first clients with the backends that it had when it stopped. Changes neither a missing file, which means that
-    /// all are attached, nor one in the binary form of old releases.
+    /// serve its first clients with the backends that it had when it stopped. A missing file means that all are attached.
+    /// One in the binary form of old releases is not changed.
     void leaveStatus(BackendStatuses statuses) {
         if (incarnation().isPresent()) {
             return;
         }
         try {
-            List<String> lines = Files.readAllLines(statusFile, StandardCharsets.ISO_8859_1);
+            List<String> lines =
+                    Files.exists(statusFile)
+                            ? Files.readAllLines(statusFile, StandardCharsets.ISO_8859_1)
+                            : statuses.states().stream()
+                                    .map(one -> one == BackendState.UNUSED ? "unused" : "up")
+                                    .toList();
             List<String> wanted = new ArrayList<>();
             for (String line : lines) {
                 if (!STATUS.matcher(line).matches()) {
@@ -102,8 +107,7 @@ public record PoolTraces(Path pidFile, Path statusFile) {
                         wanted,
                         statusFile);
             }
-        } catch (NoSuchFileException _) {
-            LOG.debug("Pgpool-II has no status file {}", statusFile);
+
         } catch (IOException e) {
             LOG.debug("Pgpool-II's status file cannot be changed", e);
         }
@@ -132,7 +136,7 @@ public record PoolTraces(Path pidFile, Path statusFile) {
                 .map(status -> status + " " + version(pidFile).orElse("no process"));
     }
 
-    private static Optional<String> version(Path file) {
+    static Optional<String> version(Path file) {
         try {
             var now = Files.readAttributes(file, BasicFileAttributes.class);
             return Optional.of(now.lastModifiedTime().to(TimeUnit.NANOSECONDS) + ":" + now.size());

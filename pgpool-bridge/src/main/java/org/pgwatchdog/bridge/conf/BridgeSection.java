@@ -15,7 +15,7 @@ import org.pgwatchdog.bridge.conf.BridgeSettings.ReplicationCheck;
 record BridgeSection(ConfigValues configValues) {
     static final String DEAD_CLIENT_TIMEOUT = "bridge_dead_client_timeout";
 
-    private static final String PCP_CONF = "pcp.conf";
+    static final String PCP_CONF = "pcp.conf";
 
     private static final List<String> COMMANDS =
             List.of("failover_command", "failback_command", "follow_primary_command");

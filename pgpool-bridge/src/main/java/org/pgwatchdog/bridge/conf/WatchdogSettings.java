@@ -90,6 +90,11 @@ public record WatchdogSettings(
         return values().time(FailoverLimitSettings.CRASH_RECOVERY_TIMEOUT);
     }
 
+    /// The file with the users of PCP, unless Pgpool-II is started with another one.
+    public Path usualPcpConf() {
+        return effective.directory().resolve(BridgeSection.PCP_CONF);
+    }
+
     /// `replication_auto_switchover`: whether the primary leaves a host that cannot serve clients or is about to stop.
     public boolean autoSwitchover() {
         return values().flag(FailoverLimitSettings.AUTO_SWITCHOVER);

@@ -295,14 +295,10 @@ final class PoolReconciler {
     }
 
     /// Where pgpool writes to all backends, one that starts with a backend status of its own makes the backends differ with
-    /// the first client. One that uses only the primary would send its first clients to a former primary.
+    /// the first client. Any other would send its first clients to a former primary.
     private void leaveStatus() {
         Optional<BackendStatuses> wanted =
-                state.isPrimaryOnly()
-                        ? primaryOnly.statusForStart()
-                        : state.backends()
-                                .statuses()
-                                .filter(_ -> state.settings().poolReplicates());
+                state.isPrimaryOnly() ? primaryOnly.statusForStart() : state.backends().statuses();
         BackendStatuses now = wanted.orElse(null);
         if (failedLooks > 0 && now != null && !now.equals(left)) {
             left = now;

@@ -50,12 +50,19 @@ class PoolTracesTest {
     }
 
     @Test
-    void aFileOfAnotherFormOrNoneIsLeftAlone() throws IOException {
+    void aFileOfAnotherFormIsLeftAlone() throws IOException {
         String binary = "\2\0\0\0\3\0\0\0";
         assertThat(after(binary)).isEqualTo(binary);
-        Files.delete(statusFile);
-        new PoolTraces(pidFile, statusFile).leaveStatus(CLUSTER);
+    }
+
+    @Test
+    void aMissingFileIsCreatedOnlyIfABackendIsDetached() {
+        var traces = new PoolTraces(pidFile, statusFile);
+        traces.leaveStatus(new BackendStatuses(List.of(BackendState.UP, BackendState.UP), 0));
         assertThat(statusFile).doesNotExist();
+
+        traces.leaveStatus(CLUSTER);
+        assertThat(statusFile).hasContent("up\nup\ndown\n");
     }
 
     private String after(String before) throws IOException {

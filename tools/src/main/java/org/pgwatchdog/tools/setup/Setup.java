@@ -237,6 +237,7 @@ public final class Setup {
             shutdownUnit = ShutdownUnit.ifDisabled(request);
             restartPoolOnFailure();
         }
+        awaitStatusAtPoolStart(result.settings());
         return new PlannedFiles(
                 result,
                 rules,
@@ -839,6 +840,19 @@ public final class Setup {
             report.add(restart.report());
             if (request.editsPool()) {
                 files.add(restart.file());
+            }
+        }
+    }
+
+    private void awaitStatusAtPoolStart(WatchdogSettings settings) {
+        if (host.startsServices()
+                && host.services().contains(poolUnit())
+                && !settings.bridge().primaryFencing()
+                && settings.bridge().mode() != BridgeSettings.Mode.OFF) {
+            PoolStart start = new PoolStart(request.root(), poolUnit());
+            report.add(start.report());
+            if (request.editsPool()) {
+                files.add(start.file());
             }
         }
     }
