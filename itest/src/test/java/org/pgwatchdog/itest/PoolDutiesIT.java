@@ -168,7 +168,6 @@ class PoolDutiesIT {
                     echo 'memory_cache_enabled = off' >>/etc/pgpool2/pgpool.conf
                     rm -rf /var/lib/pgwatchdog/* /var/log/postgresql/pgpool_status
                     pgwatchdog setup --edit-pgpool
-                    systemctl daemon-reload
                     """
                             .formatted(OWN_FILE));
         }

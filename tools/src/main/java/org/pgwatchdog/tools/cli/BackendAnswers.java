@@ -55,13 +55,17 @@ record BackendAnswers(Map<Integer, Boolean> byId, Set<Integer> unresolved) {
         return new BackendAnswers(byId, unresolved);
     }
 
+    /// A backend whose name was not resolved in time has not been asked, and may be healthy.
     boolean isSilent(Backend backend) {
-        return !byId.getOrDefault(backend.id(), true);
+        return !byId.getOrDefault(backend.id(), true) && !unresolved.contains(backend.id());
     }
 
     /// Whether it does not serve the clients of this node.
     boolean isBad(Backend backend) {
-        return isSilent(backend) || backend.isDown() || backend.status().equals("quarantine");
+        return isSilent(backend)
+                || unresolved.contains(backend.id())
+                || backend.isDown()
+                || backend.status().equals("quarantine");
     }
 
     private static Result ask(Backend backend) {

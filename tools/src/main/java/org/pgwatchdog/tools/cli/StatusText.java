@@ -423,8 +423,10 @@ final class StatusText {
             if (answers.unresolved().contains(backend.id())) {
                 trouble(
                         backend,
-                        "the host name " + backend.host() + " could not be resolved on this host",
-                        "check the name, the DNS servers and /etc/hosts");
+                        "the host name "
+                                + backend.host()
+                                + " could not be resolved on this host within a second, so this command has not asked that server",
+                        "check the name, /etc/hosts, and whether each name server answers");
             }
             backend.trouble().ifPresent(one -> trouble(backend, one.cause(), one.remedy()));
         }

@@ -1,6 +1,9 @@
 package org.pgwatchdog.tools.setup;
 
 import java.nio.file.Path;
+import java.time.Duration;
+import org.pgwatchdog.command.CommandLine;
+import org.pgwatchdog.command.CommandRunner;
 
 /// Has systemd start Pgpool-II only after the daemon has written the cluster's backend status for it. Without fencing, a Pgpool-II that
 /// has missed a failover would send its first clients to the former primary.
@@ -9,7 +12,9 @@ import java.nio.file.Path;
 /// therefore released from that order. A daemon that nobody is starting remains stopped.
 ///
 /// @param unit the unit of Pgpool-II, without `.service`
-record PoolStart(Path root, String unit) {
+record PoolStart(Path root, String unit) implements SetupPlan.Action {
+    private static final Duration RELOAD_MAX = Duration.ofSeconds(30);
+
     private static final String TEXT =
             """
             # Written by pgwatchdog setup. Pgpool-II waits up to 8 s for the backend status of the cluster.
@@ -34,5 +39,20 @@ record PoolStart(Path root, String unit) {
 
     FileChange file() {
         return FileChange.open(path(), TEXT);
+    }
+
+    /// Has systemd read the new file. On a host that is in service, no `systemctl enable` follows that would do so.
+    @Override
+    public String run() {
+        boolean failed =
+                root.equals(Path.of("/"))
+                        && !new CommandRunner()
+                                .runQuietly(
+                                        CommandLine.shell("systemctl", "systemctl daemon-reload"),
+                                        RELOAD_MAX)
+                                .succeeded();
+        return failed
+                ? "systemd has not read " + path() + " yet; run: systemctl daemon-reload"
+                : "";
     }
 }

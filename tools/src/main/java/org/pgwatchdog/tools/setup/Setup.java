@@ -54,6 +54,7 @@ public final class Setup {
     private Optional<Admission> admission = Optional.empty();
     private String newRole = "";
     private boolean changesUnits;
+    private Optional<PoolStart> poolStart = Optional.empty();
     private boolean poolIsReady;
     private boolean poolListensEverywhere;
 
@@ -530,6 +531,7 @@ public final class Setup {
         List<SetupPlan.Action> actions = new ArrayList<>(postgres.actions());
         actions.replaceAll(action -> action.by(reader));
         shutdownUnit.ifPresent(actions::add);
+        poolStart.ifPresent(actions::add);
         obsolete.forEach(
                 file -> actions.add(() -> DurableFiles.delete(file) ? "removed: " + file : ""));
         var plan =
@@ -844,15 +846,17 @@ public final class Setup {
         }
     }
 
-    private void awaitStatusAtPoolStart(WatchdogSettings settings) {
+    private void awaitStatusAtPoolStart(WatchdogSettings settings) throws IOException {
         if (host.startsServices()
                 && host.services().contains(poolUnit())
                 && !settings.bridge().primaryFencing()
                 && settings.bridge().mode() != BridgeSettings.Mode.OFF) {
             PoolStart start = new PoolStart(request.root(), poolUnit());
+            boolean isWritten = start.file().isDone();
             report.add(start.report());
             if (request.editsPool()) {
                 files.add(start.file());
+                poolStart = Optional.of(start).filter(_ -> !isWritten);
             }
         }
     }

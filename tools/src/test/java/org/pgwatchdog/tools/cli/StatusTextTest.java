@@ -471,9 +471,9 @@ class StatusTextTest {
         BackendAnswers answers = BackendAnswers.of(status.backends());
 
         assertThat(StatusText.of(status, answers, List.of(), "", false, ZoneOffset.UTC))
-                .containsPattern("\n0 .* up, but NO ANSWER +primary\n1 .* up, but NO ANSWER ")
+                .containsPattern("\n0 .* up +primary\n1 .* up, but NO ANSWER ")
                 .contains(
-                        "backend 0:\n          the host name [no:address] could not be resolved on this host\n")
+                        "backend 0:\n          the host name [no:address] could not be resolved on this host")
                 .doesNotContain("backend 1");
     }
 

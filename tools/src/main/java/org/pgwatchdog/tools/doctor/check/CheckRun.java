@@ -82,7 +82,9 @@ public final class CheckRun {
                         "not checked, because this check still hangs in earlier runs of doctor",
                         hanging)
                 : CheckFinding.warn(
-                                late, "see the other findings and this host's load, and " + hanging)
+                                late,
+                                "see the other findings and this host's load, check that each name server answers, and "
+                                        + hanging)
                         .asTimeout();
     }
 }
