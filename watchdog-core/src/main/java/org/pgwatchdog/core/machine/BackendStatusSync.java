@@ -11,6 +11,7 @@ import org.pgwatchdog.core.cluster.ClusterState;
 import org.pgwatchdog.core.cluster.RemoteNode;
 import org.pgwatchdog.core.effect.Effect;
 import org.pgwatchdog.core.effect.NoticeCode;
+import org.pgwatchdog.core.event.Event;
 import org.pgwatchdog.core.message.BookMark;
 import org.pgwatchdog.core.message.PeerMessage;
 import org.pgwatchdog.core.message.PeerMessageType;
@@ -482,7 +483,18 @@ final class BackendStatusSync {
     }
 
     private boolean isStale(BookMark said) {
-        return version != null && cluster.rules().isNews(version, said);
+        return version != null
+                && cluster.rules().isNews(version, said)
+                && !isOfAnotherCluster(version, said);
+    }
+
+    /// A host of another site can have followed the leader of a second forced group, whose terms may be higher. In one cluster, a node that
+    /// has no vote now has written only earlier versions than a leader of the present members.
+    private boolean isOfAnotherCluster(BookMark known, BookMark said) {
+        return !cluster.electorate().votes(known.writer())
+                && cluster.electorate().votes(said.writer())
+                && Event.MembersChanged.generationOf(said.term())
+                        == cluster.electorate().generation();
     }
 
     private void adoptVersion(BookMark said) {
