@@ -79,8 +79,11 @@ class PoolDutiesIT {
         assertThat(cluster.sh(1, query(1, BALANCE))).as("from the cache").isEqualTo("100\n");
 
         lead(2);
+        lead(1);
 
-        cluster.awaitOutput(1, query(1, BALANCE), "0\n");
+        assertThat(cluster.sh(1, query(1, BALANCE)))
+                .as("after the immediate return")
+                .isEqualTo("0\n");
         cluster.awaitOutput(1, "pgwatchdog events", "(?s).*QUERY_CACHE.*");
     }
 

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.function.Supplier;
 import org.pgwatchdog.bridge.conf.WatchdogSettings;
 import org.pgwatchdog.bridge.health.Login;
@@ -21,6 +22,8 @@ import org.pgwatchdog.daemon.wiring.LifecheckWiring;
 import org.pgwatchdog.daemon.wiring.RunOptions;
 import org.pgwatchdog.lifecheck.detect.ProcessSight;
 import org.pgwatchdog.lifecheck.probe.LocalPgpoolProbe;
+import org.pgwatchdog.replication.fitness.FindingKind;
+import org.pgwatchdog.replication.rules.HostFinding;
 import org.pgwatchdog.session.LoginLine;
 import org.pgwatchdog.session.LoginTarget;
 import org.pgwatchdog.session.PgSession;
@@ -53,9 +56,13 @@ public final class QueryCache {
 
     private volatile boolean standsBy;
 
-    // Only the running review uses these.
+    /// Whether this node is a standby that is allowed to restart Pgpool-II.
+    private volatile boolean mayEmpty;
+
+    private volatile boolean hasTriedRestart;
+
+    // Only the running review uses this.
     private long stored;
-    private boolean hasTriedRestart;
 
     public QueryCache(Supplier<WatchdogSettings> settings, RunOptions options, NoticeLog notices) {
         this.settings = settings;
@@ -93,6 +100,10 @@ public final class QueryCache {
     public void update(ClusterSnapshot cluster, boolean mayRestart) {
         boolean isSettled = cluster.localNode().inState().compareTo(SETTLED) >= 0;
         boolean serves = isSettled && cluster.escalated();
+        mayEmpty =
+                mayRestart
+                        && !cluster.escalated()
+                        && cluster.localNode().state() == WatchdogState.STANDBY;
         standsBy =
                 isSettled
                         && !cluster.escalated()
@@ -102,11 +113,25 @@ public final class QueryCache {
         }
     }
 
+    /// Keeps the virtual IP from returning before the cache has been emptied, because a leader's Pgpool-II is not restarted. Returns at once.
+    public List<HostFinding> findings() {
+        return mayEmpty && usedBy != NONE && !hasTriedRestart && settings.get().clearsQueryCache()
+                ? List.of(
+                        FindingKind.POOL_CANNOT_SERVE.onHost(
+                                "node "
+                                        + settings.get().cluster().localId()
+                                        + " has yet to empty the query cache that it has used as the leader",
+                                "wait some seconds"))
+                : List.of();
+    }
+
     private synchronized void review(boolean serves, boolean mayRestart) {
         long pid = pid();
         if (serves) {
             usedBy = pid;
             hasTriedRestart = false;
+        } else if (pid != NONE && pid != usedBy && mayEmpty) {
+            usedBy = NONE; // Another process has an empty cache.
         } else if (standsBy && pid != NONE && pid == usedBy && !hasTriedRestart) {
             boolean isEmpty = empty(mayRestart);
             // A takeover may have begun meanwhile.

@@ -57,6 +57,7 @@ public final class RoleWatch implements AutoCloseable {
         this.cache = new QueryCache(node.settings(), node.options(), node.notices());
         node.readiness().contribute(checks::findings);
         node.readiness().contribute(pool::findings);
+        node.readiness().contribute(cache::findings);
         node.peers().register(RoleRequests.TYPE, (_, question) -> Optional.of(answer(question)));
         if (active) {
             node.addresses().forEach(this::addPlacement);
