@@ -34,7 +34,6 @@ import org.pgwatchdog.daemon.placement.SwitchoverHandover;
 import org.pgwatchdog.daemon.record.RecordMembers;
 import org.pgwatchdog.daemon.restart.RestartMark;
 import org.pgwatchdog.database.MaintenanceMarker;
-import org.pgwatchdog.replication.Cluster;
 import org.pgwatchdog.replication.EvidenceSource;
 import org.pgwatchdog.replication.Order;
 import org.pgwatchdog.replication.PromotionEvent;
@@ -43,13 +42,14 @@ import org.pgwatchdog.replication.RecordMember;
 import org.pgwatchdog.replication.Reply;
 import org.pgwatchdog.replication.epoch.FullCopy;
 import org.pgwatchdog.replication.epoch.Terms;
+import org.pgwatchdog.replication.member.DaemonCluster;
 import org.pgwatchdog.replication.member.MemberNode;
 import org.pgwatchdog.replication.membership.Members;
 import org.pgwatchdog.replication.rules.ClusterView;
 import org.pgwatchdog.replication.rules.RecordCopy;
 
 /// The cluster of watchdogs, as replication sees it from a running node. Thread-safe.
-final class NodeCluster implements Cluster, Nodes {
+final class NodeCluster implements DaemonCluster, Nodes {
     private static final String CODE = "REPLICATION";
 
     /// How long it is believed which nodes are on a backend's host. A failover must not wait for a name server.

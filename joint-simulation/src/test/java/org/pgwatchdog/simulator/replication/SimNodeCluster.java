@@ -6,18 +6,21 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.pgwatchdog.bridge.engine.BridgeEvent;
 import org.pgwatchdog.core.event.Event;
 import org.pgwatchdog.core.model.NodeId;
 import org.pgwatchdog.core.model.NodeSnapshot;
 import org.pgwatchdog.daemon.failover.Leadership;
-import org.pgwatchdog.replication.Cluster;
 import org.pgwatchdog.replication.EvidenceSource;
 import org.pgwatchdog.replication.Order;
+import org.pgwatchdog.replication.PromotionEvent;
+import org.pgwatchdog.replication.PromotionSummary;
 import org.pgwatchdog.replication.RecordMember;
 import org.pgwatchdog.replication.Reply;
 import org.pgwatchdog.replication.epoch.FullCopy;
 import org.pgwatchdog.replication.epoch.Terms;
+import org.pgwatchdog.replication.member.DaemonCluster;
 import org.pgwatchdog.replication.member.FullMember;
 import org.pgwatchdog.replication.member.MemberNode;
 import org.pgwatchdog.replication.rules.ClusterView;
@@ -26,7 +29,7 @@ import org.pgwatchdog.replication.rules.RecordCopy;
 
 /// Connects the replication of one daemon with its core, its bridge and the other nodes, as `NodeCluster` does. Times are
 /// milliseconds.
-record SimNodeCluster(SimDaemon daemon) implements Cluster, EvidenceSource {
+record SimNodeCluster(SimDaemon daemon) implements DaemonCluster, EvidenceSource {
     /// How long a message can wait in a TCP connection, and still arrive.
     private static final long DELAY_MAX = 30_000;
 
@@ -324,4 +327,61 @@ record SimNodeCluster(SimDaemon daemon) implements Cluster, EvidenceSource {
         daemon.log(text);
         daemon.warning = warning ? text : daemon.warning;
     }
+
+    // What is not simulated (docs/development/simulator.md).
+
+    /// Maintenance mode is never on.
+    @Override
+    public boolean isInMaintenance() {
+        return false;
+    }
+
+    @Override
+    public Reply inMaintenance(Supplier<Reply> step) {
+        throw new UnsupportedOperationException("maintenance mode");
+    }
+
+    /// No operator restarts a server.
+    @Override
+    public boolean isRestarting() {
+        return false;
+    }
+
+    @Override
+    public Reply leadRestart(int backend, Supplier<Reply> step) {
+        throw new UnsupportedOperationException("a planned restart");
+    }
+
+    /// A supervisor restarts a server without warning the other nodes.
+    @Override
+    public Reply announceRestart(int backend, Supplier<Reply> step) {
+        return step.get();
+    }
+
+    /// Only the prediction of `status` asks for this.
+    @Override
+    public Optional<String> failoverObstacle(int primary, boolean hostLost) {
+        return Optional.empty();
+    }
+
+    /// The configuration is never changed.
+    @Override
+    public void beforePromotion() {}
+
+    /// A shutdown never outlasts a permit.
+    @Override
+    public void shutdownProgressed(int backend) {}
+
+    /// A switchover does not wait for the simulated Pgpool-II.
+    @Override
+    public boolean isPoolBehind() {
+        return false;
+    }
+
+    /// The story has the steps themselves.
+    @Override
+    public void recordEvent(PromotionEvent code, String text) {}
+
+    @Override
+    public void recordPromotion(PromotionSummary summary, boolean commitsKept, String text) {}
 }
