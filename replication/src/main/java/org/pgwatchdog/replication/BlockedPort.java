@@ -9,6 +9,7 @@ import java.util.function.Supplier;
 import org.pgwatchdog.command.time.TimeLimit;
 import org.pgwatchdog.command.time.Waits;
 import org.pgwatchdog.replication.epoch.Terms;
+import org.pgwatchdog.replication.order.Request;
 import org.pgwatchdog.replication.rules.ClusterView;
 
 /// Keeps a primary from committing alone while the other hosts cannot reach its port. Their health checks are about to
@@ -62,7 +63,7 @@ final class BlockedPort {
             return false;
         }
         Map<Integer, CompletableFuture<Reply>> coming =
-                databases.postAll(Order.Kind.TRY_PORT, others, primary, Terms.NONE);
+                databases.postAll(others, id -> new Request.TryPort(id, primary), Terms.NONE);
         TimeLimit usual = new TimeLimit(ANSWER);
         boolean _ =
                 Waits.until(

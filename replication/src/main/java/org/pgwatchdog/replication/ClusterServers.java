@@ -14,6 +14,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.IntFunction;
 import java.util.function.IntPredicate;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
@@ -30,6 +31,7 @@ import org.pgwatchdog.replication.member.RecordStore;
 import org.pgwatchdog.replication.membership.Member;
 import org.pgwatchdog.replication.membership.Members;
 import org.pgwatchdog.replication.observation.CommitProbe;
+import org.pgwatchdog.replication.order.Request;
 import org.pgwatchdog.replication.planned.HostShutdown;
 import org.pgwatchdog.replication.rules.ClusterRecord;
 import org.pgwatchdog.replication.rules.Details;
@@ -363,32 +365,6 @@ final class ClusterServers implements AutoCloseable {
         return repeatedFailovers;
     }
 
-    /// Answers the orders that concern this node, and need no report from its server.
-    private Optional<String> answerOfNode(ManagedServer database, Order.Kind kind) {
-        int backend = database.member().backend();
-        CommitProbe probe = commitProbes.get(backend);
-        if (probe == null) {
-            return Optional.empty();
-        }
-        return switch (kind) {
-            case TEST_COMMITS ->
-                    Optional.of(
-                            probe.confirmingStandbys().stream()
-                                    .map(String::valueOf)
-                                    .collect(Collectors.joining(",")));
-            case IS_LEAVING ->
-                    Optional.of(database.isLeaving() || HostShutdown.hasBegun() ? "leaving" : "");
-            case COUNT_FAILOVER -> {
-                // A host with several servers receives this order for each of them.
-                if (backend == Collections.min(commitProbes.keySet())) {
-                    repeatedFailovers.count();
-                }
-                yield Optional.of("");
-            }
-            default -> Optional.empty();
-        };
-    }
-
     private Reply withPriority(Reply reply) {
         return reply.with(Fitness.withPriority(reply.report(), limits()));
     }
@@ -424,47 +400,118 @@ final class ClusterServers implements AutoCloseable {
             return Reply.failed(
                     order.backend(), "backend " + order.backend() + " is not configured");
         }
-        Optional<String> answer = answerOfNode(database, order.kind());
-        if (answer.isPresent()) {
-            return Reply.done(order.backend(), answer.get());
+        return switch (Request.of(order)) {
+            case Request.ToServer request -> onServer(database, supervisor, request, terms);
+            case Request.ToNode request ->
+                    onNode(database, supervisor, request)
+                            .orElseGet(() -> refusal(database, supervisor));
+            case Request.ToLeader _, Request.ToDaemon _ -> refusal(database, supervisor);
+        };
+    }
+
+    /// Returns no reply if this node is not beside the server, or for a rejoin is not in charge of it.
+    private Optional<Reply> onNode(
+            ManagedServer database, StandbySupervisor supervisor, Request.ToNode request) {
+        int backend = database.member().backend();
+        Optional<StandbySupervisor> here = Optional.of(supervisor).filter(_ -> isHere(backend));
+        Optional<CommitProbe> probe = Optional.ofNullable(commitProbes.get(backend));
+        return switch (request) {
+            case Request.TestCommits _ ->
+                    probe.map(it ->
+                            Reply.done(
+                                    backend,
+                                    it.confirmingStandbys().stream()
+                                            .map(String::valueOf)
+                                            .collect(Collectors.joining(","))));
+            case Request.IsLeaving _ ->
+                    probe.map(_ ->
+                            Reply.done(
+                                    backend,
+                                    database.isLeaving() || HostShutdown.hasBegun()
+                                            ? "leaving"
+                                            : ""));
+            case Request.CountFailover _ -> {
+                // A host with several servers receives this order for each of them.
+                if (probe.isPresent() && backend == Collections.min(commitProbes.keySet())) {
+                    repeatedFailovers.count();
+                }
+                yield probe.map(_ -> Reply.done(backend, ""));
+            }
+            case Request.Restart restart ->
+                    here.map(it ->
+                            it.complete(
+                                    new Restarts(this, cluster)
+                                            .here(database, it, restart.evenAsPrimary())));
+            case Request.Rebuild rebuild ->
+                    here.map(it ->
+                            it.rebuild(
+                                    new RebuildRequest(
+                                            rebuild.method(), rebuild.mayDestroyCommits())));
+            case Request.Rejoin _ -> {
+                if (!supervisor.isResponsible()) {
+                    yield Optional.empty();
+                }
+                supervisor.order(Upkeep.Order.FOLLOW);
+                yield Optional.of(supervisor.complete(Reply.of(database.report())));
+            }
+        };
+    }
+
+    private Reply refusal(ManagedServer database, StandbySupervisor supervisor) {
+        int backend = database.member().backend();
+        return withLastPrimary(
+                database.withProgress(
+                        supervisor.complete(
+                                Reply.failed(
+                                        backend,
+                                        "no pgwatchdog on the host of backend "
+                                                + backend
+                                                + " accepts this command"))));
+    }
+
+    private Reply onServer(
+            ManagedServer database,
+            StandbySupervisor supervisor,
+            Request.ToServer request,
+            Terms terms) {
+        int backend = database.member().backend();
+        if (request.order().kind().isOfFailover() && cluster.isInMaintenance()) {
+            return Reply.failed(backend, MaintenanceMode.OBSTACLE);
         }
-        if (order.kind().isOfFailover() && cluster.isInMaintenance()) {
-            return Reply.failed(order.backend(), MaintenanceMode.OBSTACLE);
-        }
-        if (order.kind() == Order.Kind.RESTART && isHere(order.backend())) {
-            return supervisor.complete(
-                    new Restarts(this, cluster).here(database, supervisor, order.forced()));
-        }
-        if (order.kind().isRebuild() && isHere(order.backend())) {
-            return supervisor.rebuild(RebuildRequest.of(order));
-        }
-        if (order.kind() == Order.Kind.PROMOTE && isHere(order.backend())) {
+        boolean promotes = request instanceof Request.Promote;
+        if (promotes && isHere(backend)) {
             long failoverOrders = database.failoverOrders();
             cluster.beforePromotion();
             if (database.failoverOrders() != failoverOrders) {
-                return Reply.failed(order.backend(), "a later failover has begun");
+                return Reply.failed(backend, "a later failover has begun");
             }
         }
-        if (order.kind() == Order.Kind.REJOIN && supervisor.isResponsible()) {
-            supervisor.order(Upkeep.Order.FOLLOW);
-            return supervisor.complete(Reply.of(database.report()));
-        }
         ManagedServer.Change lastCheck =
-                order.kind() == Order.Kind.PROMOTE
-                        ? () -> confirmPromotion(database, terms)
-                        : () -> confirmSource(database, order);
+                () -> {
+                    if (promotes) {
+                        confirmPromotion(database, terms);
+                    } else if (request instanceof Request.CatchUp step) {
+                        confirmSource(database, step.source(), true);
+                    } else if (request instanceof Request.Follow step) {
+                        confirmSource(database, step.primary(), false);
+                    }
+                };
         Reply reply =
                 database.withProgress(
-                        supervisor.complete(database.carryOut(order, terms, lastCheck)));
-        if (order.kind() == Order.Kind.LOOK) {
-            reply = supervisor.withResultOfCopy(reply, order.forced());
+                        supervisor.complete(database.carryOut(request, terms, lastCheck)));
+        if (request instanceof Request.Look look) {
+            reply = supervisor.withResultOfCopy(reply, look.awaitsRebuild());
         }
-        if (order.kind() == Order.Kind.FOLLOW) {
+        if (request instanceof Request.Follow) {
             supervisor.hurry();
         }
-        if (order.kind() == Order.Kind.PROMOTE) {
+        if (promotes) {
             synchronousKeepers.values().forEach(SynchronousKeeper::hurry);
         }
+        return withLastPrimary(reply);
+    }
+
+    private Reply withLastPrimary(Reply reply) {
         Seen primary = lastPrimary.get();
         return primary.report().backend() < 0 || reply.report().is(Report.State.PRIMARY)
                 ? reply
@@ -481,33 +528,35 @@ final class ClusterServers implements AutoCloseable {
         }
     }
 
-    private void confirmSource(ManagedServer database, Order order) throws StepFailure {
-        if (new ReturningMember(database, this).isLost() && isRemote(order.backend())) {
+    private void confirmSource(ManagedServer database, int source, boolean catchesUp)
+            throws StepFailure {
+        int backend = database.member().backend();
+        if (new ReturningMember(database, this).isLost() && isRemote(backend)) {
             throw StepFailure.of(
                     "backend "
-                            + order.backend()
+                            + backend
                             + " was declared lost, so its node compares its WAL first");
         }
-        if (!mayFollow(database, order)) {
+        if (!mayFollow(database, source, catchesUp)) {
             throw StepFailure.of(
                     "backend "
-                            + order.backend()
+                            + backend
                             + " has been a primary, and may have WAL that backend "
-                            + order.other()
+                            + source
                             + " lacks");
         }
     }
 
     /// A former primary is compared with its new source here, because a leader of an earlier release does not do that, and because an
     /// earlier promotion may have finished since the leader saw the server.
-    private boolean mayFollow(ManagedServer database, Order order) {
+    private boolean mayFollow(ManagedServer database, int other, boolean catchesUp) {
         if (!database.isIsolated()) {
             return !database.promoter().wasToldRecently()
                     || database.report().is(Report.State.STANDBY);
         }
         Report own = database.report();
-        Reply source = send(Order.of(Order.Kind.INSPECT, order.other()));
-        if (order.kind() == Order.Kind.CATCH_UP) {
+        Reply source = send(Order.of(Order.Kind.INSPECT, other));
+        if (catchesUp) {
             return own.timeline() == source.report().timeline() && source.report().hasAllOf(own);
         }
         return source.report().is(Report.State.PRIMARY)
@@ -576,13 +625,11 @@ final class ClusterServers implements AutoCloseable {
                 () -> send(order, terms), task -> Task.run("order", task));
     }
 
-    /// Sends an order of this kind to all of these backends at the same time, without waiting for the replies.
-    ///
-    /// @param other see [Order#other]
+    /// Sends a request to all of these backends at the same time, without waiting for the replies.
     Map<Integer, CompletableFuture<Reply>> postAll(
-            Order.Kind kind, Collection<Integer> backends, int other, Terms terms) {
+            Collection<Integer> backends, IntFunction<Request> request, Terms terms) {
         Map<Integer, CompletableFuture<Reply>> replies = new TreeMap<>();
-        backends.forEach(id -> replies.put(id, post(Order.of(kind, id, other), terms)));
+        backends.forEach(id -> replies.put(id, post(request.apply(id).order(), terms)));
         return replies;
     }
 
@@ -599,7 +646,9 @@ final class ClusterServers implements AutoCloseable {
 
     /// Asks these servers at the same time. One that has not answered within the limit has an unknown report.
     List<Report> lookAt(Collection<Integer> backends, Duration limit) {
-        return awaitAll(postAll(Order.Kind.LOOK, backends, -1, Terms.NONE), limit).values().stream()
+        return awaitAll(postAll(backends, id -> new Request.Look(id, false), Terms.NONE), limit)
+                .values()
+                .stream()
                 .map(Reply::report)
                 .toList();
     }

@@ -6,6 +6,7 @@ import org.pgwatchdog.replication.epoch.FullRecord;
 import org.pgwatchdog.replication.epoch.Promotions;
 import org.pgwatchdog.replication.epoch.Terms;
 import org.pgwatchdog.replication.member.RecordStore;
+import org.pgwatchdog.replication.order.Request;
 import org.pgwatchdog.replication.report.OwnPromotion;
 import org.pgwatchdog.replication.rules.ClusterRecord;
 import org.pgwatchdog.replication.rules.Report;
@@ -89,7 +90,7 @@ record Epochs(ClusterServers databases) {
     /// A WAL receiver reports its replay position as flushed, even if that WAL is not the primary's, and no commit up to that LSN waits
     /// any more. The primary refuses the connection if that position is in a later segment than the switch point.
     Reply leaveSegment(int primary) {
-        return databases.send(new Order(Order.Kind.SWITCH_WAL, primary, -1, "", true));
+        return databases.send(new Request.SwitchWal(primary, true).order());
     }
 
     /// Whether this server runs as a primary that no standby may follow and no client may be sent to. Returns at once.

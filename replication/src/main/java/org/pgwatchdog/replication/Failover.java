@@ -20,6 +20,7 @@ import org.pgwatchdog.replication.epoch.Choice;
 import org.pgwatchdog.replication.epoch.Epoch;
 import org.pgwatchdog.replication.epoch.FullRecord;
 import org.pgwatchdog.replication.epoch.Terms;
+import org.pgwatchdog.replication.order.Request;
 import org.pgwatchdog.replication.report.Outage;
 import org.pgwatchdog.replication.report.ReplayTime;
 import org.pgwatchdog.replication.report.WalEnd;
@@ -281,7 +282,7 @@ final class Failover {
             }
             case Succession.Step.CutOff(List<Integer> backends) ->
                     databases
-                            .postAll(Order.Kind.CUT_OFF, backends, -1, Terms.of(epoch))
+                            .postAll(backends, Request.CutOff::new, Terms.of(epoch))
                             .forEach((id, reply) -> heard(await(id, reply)));
             case Succession.Step.CatchUp(int backend, int source) -> catchUp(backend, source);
             case Succession.Step.Promote(int backend) -> promote(backend);
@@ -360,7 +361,7 @@ final class Failover {
         suspendArchives(backend);
         if (!heard(
                 send(
-                        Order.of(Order.Kind.PROMOTE, backend, (int) highest),
+                        new Request.Promote(backend, (int) highest).order(),
                         new Terms(epoch, choice.replayGoal(), false)))) {
             lookAgain();
         }
@@ -387,8 +388,7 @@ final class Failover {
                         .map(Report::backend)
                         .toList();
         ClusterServers.awaitAll(
-                        databases.postAll(
-                                Order.Kind.CUT_OFF, others, -1, new Terms(epoch, 0, true)),
+                        databases.postAll(others, Request.CutOff::new, new Terms(epoch, 0, true)),
                         Order.Kind.LOOK.limit())
                 .forEach((id, reply) -> {
                     if (!reply.succeeded()) {
@@ -515,7 +515,7 @@ final class Failover {
             lookAgain();
             return;
         }
-        boolean accepted = heard(send(Order.of(Order.Kind.CATCH_UP, backend, source)));
+        boolean accepted = heard(send(new Request.CatchUp(backend, source).order()));
         Report after = accepted ? awaitCatchUp(before, goal) : Report.unknown(backend);
         if (after.hasAllOf(goal)) {
             notes.add("it fetched the missing WAL from backend " + source);
@@ -555,7 +555,7 @@ final class Failover {
     private boolean isFutile(Report earlier, Report now, int source) {
         return now.answers()
                 && !ReplayTime.hasAdvanced(earlier, now)
-                && send(Order.of(Order.Kind.INSPECT, source, now.backend()))
+                && send(new Request.Inspect(source, now.backend()).order())
                         .history()
                         .isGoneFor(now);
     }
@@ -631,7 +631,9 @@ final class Failover {
                         .map(Report::backend)
                         .toList();
         Collection<CompletableFuture<Reply>> told =
-                databases.postAll(Order.Kind.FOLLOW, followers, primary, Terms.of(epoch)).values();
+                databases
+                        .postAll(followers, id -> new Request.Follow(id, primary), Terms.of(epoch))
+                        .values();
         log.done(chosen);
         if (mayAttach) {
             // Wait for the replies, because this process may exit right after the failover.

@@ -21,6 +21,7 @@ import org.pgwatchdog.replication.membership.Members;
 import org.pgwatchdog.replication.membership.Objection;
 import org.pgwatchdog.replication.membership.Outlook;
 import org.pgwatchdog.replication.membership.RecoveryId;
+import org.pgwatchdog.replication.order.Request;
 import org.pgwatchdog.replication.rules.ClusterRecord;
 import org.pgwatchdog.replication.rules.Report;
 import org.pgwatchdog.replication.step.StepFailure;
@@ -34,8 +35,6 @@ record ForcedQuorum(
         MemberExchange exchange,
         PrimaryClock clock,
         Function<Order, Reply> orders) {
-    /// The forced failover among the hosts that are kept. A leader of release 0.3.0 ignores the text.
-    static final Order PROMOTION = new Order(Order.Kind.REPLACE_PRIMARY, -1, -1, "kept", true);
 
     private static final Duration ELECTION = Duration.ofSeconds(30);
     private static final Duration PAUSE = Duration.ofMillis(200);
@@ -99,7 +98,9 @@ record ForcedQuorum(
     private ForcedPlan plan(List<Integer> kept, Duration limit) {
         Members members = exchange.members();
         ClusterRecord record = databases.records().known().base();
-        var replies = databases.postAll(Order.Kind.LOOK, members.ids(_ -> true), -1, Terms.NONE);
+        var replies =
+                databases.postAll(
+                        members.ids(_ -> true), id -> new Request.Look(id, false), Terms.NONE);
         var time = new TimeLimit(limit);
         replies.forEach((id, reply) -> {
             if (kept.contains(id) && id != record.primary()) {
@@ -197,7 +198,7 @@ record ForcedQuorum(
             throw StepFailure.of(
                     "PostgreSQL is not ready on all remaining hosts; repeat the command, or run: pgwatchdog database promote --force");
         }
-        Reply _ = orders.apply(PROMOTION).orThrow();
+        Reply _ = orders.apply(new Request.ReplacePrimary(-1, -1, true, true).order()).orThrow();
     }
 
     private static boolean isComparable(Report server) {

@@ -9,6 +9,7 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import org.pgwatchdog.command.time.Waits;
+import org.pgwatchdog.replication.order.Request;
 import org.pgwatchdog.replication.rules.ClusterView;
 import org.pgwatchdog.replication.step.StepFailure;
 
@@ -44,7 +45,7 @@ final class HostDrain {
     /// Runs on the host that shuts down. The primary comes last, so that no standby of this host succeeds it.
     ///
     /// @param leader executes a command on the leader
-    Reply request(Order request, List<ManagedServer> local, Function<Order, Reply> leader) {
+    Reply request(Request.Leave request, List<ManagedServer> local, Function<Order, Reply> leader) {
         int primary = cluster.view().primary();
         List<ManagedServer> ordered = new ArrayList<>(local);
         ordered.sort(Comparator.comparing(one -> one.member().backend() == primary));
@@ -54,12 +55,8 @@ final class HostDrain {
             database.setLeaving(true);
             Reply reply =
                     leader.apply(
-                            new Order(
-                                    Order.Kind.LEAVE,
-                                    backend,
-                                    request.other(),
-                                    "",
-                                    request.forced()));
+                            new Request.Leave(backend, request.successor(), request.prepared())
+                                    .order());
             if (!reply.succeeded()) {
                 database.setLeaving(false);
                 cluster.tell(

@@ -18,6 +18,7 @@ import org.pgwatchdog.replication.epoch.Terms;
 import org.pgwatchdog.replication.observation.LastAnswer;
 import org.pgwatchdog.replication.observation.ReplayMonitor;
 import org.pgwatchdog.replication.observation.StatusCollector;
+import org.pgwatchdog.replication.order.Request;
 import org.pgwatchdog.replication.report.Measurements;
 import org.pgwatchdog.replication.report.ReplayTime;
 import org.pgwatchdog.replication.report.WalEnd;
@@ -247,63 +248,66 @@ final class ManagedServer implements AutoCloseable {
     /// Carries out an order that is for this database itself.
     ///
     /// @param lastCheck runs immediately before a promotion or a change of the source, while no other change is possible
-    Reply carryOut(Order order, Terms terms, Change lastCheck) {
+    Reply carryOut(Request.ToServer request, Terms terms, Change lastCheck) {
         try {
-            if (order.kind().isOfFailover()) {
+            if (request.order().kind().isOfFailover()) {
                 failoverOrders.incrementAndGet();
             }
-            switch (order.kind()) {
-                case LOOK -> {}
-                case INSPECT -> {
-                    return inspect(order.other() >= 0);
+            switch (request) {
+                case Request.Look _ -> {}
+                case Request.Inspect inspect -> {
+                    return inspect(inspect.wantedBy() >= 0);
                 }
-                case SWITCH_WAL -> session.switchWal(order.forced());
-                case WRITE_BACK -> installed().ifPresent(LocalServer::writeBackDirtyPages);
-                case CHECKPOINT -> {
+                case Request.SwitchWal wal -> session.switchWal(wal.evenIfEmpty());
+                case Request.WriteBack _ -> installed().ifPresent(LocalServer::writeBackDirtyPages);
+                case Request.Checkpoint checkpoint -> {
                     installed().ifPresent(LocalServer::writeBackDirtyPages);
                     session.checkpoint();
                     removeEmptyLostAndFound();
-                    long bytes = order.other() < 0 ? sqlSession().databaseBytes() : 0;
+                    long bytes = checkpoint.reportsSize() ? sqlSession().databaseBytes() : 0;
                     return new Reply(Trouble.NONE, "", report(), WalHistory.NONE, bytes, false);
                 }
-                case TRY_PORT -> {
+                case Request.TryPort port -> {
                     String failure =
                             local.isPresent()
                                     ? connector.tryPort(
-                                            roster.plan().member(order.other()),
+                                            roster.plan().member(port.target()),
                                             BlockedPort.CONNECT)
                                     : "";
                     return Reply.of(report()).withText(failure);
                 }
-                case SETTINGS -> {
+                case Request.Settings _ -> {
                     return Restarts.settings(this, sql());
                 }
-                case LIST_UNLOGGED -> {
+                case Request.ListUnlogged _ -> {
                     return Reply.done(
                                     member.backend(),
                                     new UnloggedData(sqlSession()::sqlIn).describe())
                             .with(report());
                 }
-                case LAST_COMMIT, WAL_CHECKSUM, READ_CLOCK -> {
-                    return new ServerQuestions(this).answer(order);
+                case Request.LastCommit _ -> {
+                    return new ServerQuestions(this).lastCommit();
                 }
-                case ADMIT -> admit(roster.plan().member(order.other()).backend());
-                case DROP_SLOT -> slots().drop(order.slot());
-                case DEMOTE -> change(this::demote);
-                case CUT_OFF ->
+                case Request.WalChecksum checksum -> {
+                    return new ServerQuestions(this).checksumAt(checksum.lsn());
+                }
+                case Request.ReadClock _ -> {
+                    return new ServerQuestions(this).clock();
+                }
+                case Request.Admit admit -> admit(roster.plan().member(admit.standby()).backend());
+                case Request.DropSlot drop -> slots().drop(drop.slot());
+                case Request.Demote _ -> change(this::demote);
+                case Request.CutOff _ ->
                         change(terms.withoutArchive() ? this::suspendArchive : this::cutOff);
-                case CATCH_UP -> changeAfter(lastCheck, () -> catchUpWith(order.other()));
-                case FOLLOW -> changeAfter(lastCheck, () -> followSuccessor(order.other()));
-                case PROMOTE ->
+                case Request.CatchUp step ->
+                        changeAfter(lastCheck, () -> catchUpWith(step.source()));
+                case Request.Follow step ->
+                        changeAfter(lastCheck, () -> followSuccessor(step.primary()));
+                case Request.Promote step ->
                         change(() -> {
-                            promoter.promote(order.other(), terms, lastCheck);
+                            promoter.promote(step.highestTimeline(), terms, lastCheck);
                             cutOffInFile = false;
                         });
-                default ->
-                        throw StepFailure.of(
-                                "no pgwatchdog on the host of backend "
-                                        + member.backend()
-                                        + " accepts this command");
             }
             return Reply.of(report());
         } catch (StepFailure e) {

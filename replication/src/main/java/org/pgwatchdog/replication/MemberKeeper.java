@@ -22,6 +22,7 @@ import org.pgwatchdog.replication.membership.MembersText;
 import org.pgwatchdog.replication.membership.Objection;
 import org.pgwatchdog.replication.membership.Outlook;
 import org.pgwatchdog.replication.membership.SiteState;
+import org.pgwatchdog.replication.order.Request;
 import org.pgwatchdog.replication.rules.ClusterRecord;
 import org.pgwatchdog.replication.rules.ClusterView;
 import org.pgwatchdog.replication.rules.Details;
@@ -481,7 +482,7 @@ final class MemberKeeper implements MemberChanges {
     }
 
     private void switchOver(int primary, int successor) {
-        Reply reply = orders.apply(Order.of(Order.Kind.SWITCH_OVER, primary, successor));
+        Reply reply = orders.apply(new Request.SwitchOver(primary, successor, false).order());
         if (!reply.succeeded()) {
             untilSwitchover = new TimeLimit(SWITCHOVER_AGAIN);
             cluster.tell(

@@ -1,10 +1,11 @@
 package org.pgwatchdog.replication;
 
 import java.time.Duration;
+import java.util.List;
 import java.util.Objects;
 
 /// A command that one pgwatchdog node sends to another. It contains only numbers and the name of a replication slot,
-/// never a shell command or SQL.
+/// never a shell command or SQL. docs/development/protocol/peer.md lists the arguments of each kind.
 ///
 /// @param backend the backend that the command applies to; negative if none
 /// @param other a second argument, whose meaning depends on the kind; negative if none
@@ -22,51 +23,51 @@ public record Order(Kind kind, int backend, int other, String slot, boolean forc
         ADMIT(5),
         /// Write a checkpoint, or a restartpoint on a standby. If the other number is negative, also report the size of the
         /// databases, which earlier releases need for a base backup. See [Order#checkpoint].
-        CHECKPOINT(120),
+        CHECKPOINT(120, Trait.LONG),
         /// Drop a slot that nobody uses.
         DROP_SLOT(5),
         /// Shut down in order, and start as a standby.
-        DEMOTE(120),
+        DEMOTE(120, Trait.LONG, Trait.STEP_OF_FAILOVER),
         /// Receive from nobody.
-        CUT_OFF(10),
+        CUT_OFF(10, Trait.STEP_OF_FAILOVER),
         /// Receive from the other backend, which is a standby.
-        CATCH_UP(10),
+        CATCH_UP(10, Trait.STEP_OF_FAILOVER),
         /// Become the primary. The other number is the highest timeline that another server is known to have used.
-        PROMOTE(10),
+        PROMOTE(10, Trait.STEP_OF_FAILOVER),
         /// Receive from the other backend, which has just become the primary.
-        FOLLOW(10),
+        FOLLOW(10, Trait.STEP_OF_FAILOVER),
         /// An operator's: do now all that it takes to follow the primary.
         REJOIN(5),
         /// An operator's: be replaced by a copy of the primary.
-        COPY(5),
+        COPY(5, Trait.REBUILD),
         /// An operator's: delete the old files, and then take a base backup. This and the next two are kinds of their own, so that
         /// an earlier release refuses them. If they are forced, commits that only this server has may be destroyed.
-        DISCARD_AND_COPY(5),
+        DISCARD_AND_COPY(5, Trait.REBUILD),
         /// An operator's: run `replication_rebuild_command` over the old files.
-        RESTORE(5),
+        RESTORE(5, Trait.REBUILD),
         /// An operator's: delete the old files, and then run that command.
-        DISCARD_AND_RESTORE(5),
+        DISCARD_AND_RESTORE(5, Trait.REBUILD),
         /// An operator's, to the leader: promote a standby, the other backend if possible, in place of this one.
-        REPLACE_PRIMARY(50),
+        REPLACE_PRIMARY(50, Trait.LONG, Trait.FOR_LEADER),
         /// An operator's, to the leader: make the other backend the primary, and this one its standby.
-        SWITCH_OVER(240),
+        SWITCH_OVER(240, Trait.LONG, Trait.FOR_LEADER),
         /// To the leader: take this backend out of service, because its host is about to shut down. An operator's order names
         /// no backend, and stands for all backends of the host on which it is given.
-        LEAVE(240),
+        LEAVE(240, Trait.LONG, Trait.FOR_LEADER),
         /// To the leader: say in the text of the reply why no standby has been promoted.
-        VACANCY(1),
+        VACANCY(1, Trait.FOR_LEADER),
         /// Turn maintenance mode on. An operator's order applies to all nodes, and a node's order to its receiver. The
         /// other number is then the generation of the mode.
-        BEGIN_MAINTENANCE(60),
+        BEGIN_MAINTENANCE(60, Trait.MAINTENANCE),
         /// Turn maintenance mode off, in the same way.
-        END_MAINTENANCE(60),
+        END_MAINTENANCE(60, Trait.MAINTENANCE),
         /// Report with the settings that a restart would apply. The text of the reply lists the parameters that would change.
         SETTINGS(30),
         /// Restart without a change of the role. A standby is detached meanwhile. A primary is restarted only if the
         /// order is forced, or in maintenance mode.
-        RESTART(400),
+        RESTART(400, Trait.LONG),
         /// To the leader: restart this primary without a switchover.
-        RESTART_PRIMARY(600),
+        RESTART_PRIMARY(600, Trait.LONG, Trait.FOR_LEADER),
         /// Report, and try to connect to the port of the other backend. The text of the reply is empty if that succeeds.
         TRY_PORT(3),
         /// To every node: this primary is being restarted, so do not vote for its failover during the next seconds.
@@ -83,9 +84,9 @@ public record Order(Kind kind, int backend, int other, String slot, boolean forc
         COUNT_FAILOVER(2),
         /// To the leader: check the conditions of [#SWITCH_OVER], including all hosts if the request is forced. The reply has the
         /// reports of the successor and the primary. It is busy if the sender should wait, and its text then says why.
-        CHECK_SWITCHOVER(60),
+        CHECK_SWITCHOVER(60, Trait.FOR_LEADER),
         /// The same for [#LEAVE]. The reply has no report of the primary if no switchover is needed.
-        CHECK_LEAVE(60),
+        CHECK_LEAVE(60, Trait.FOR_LEADER),
         /// Say whether the host of this backend is shutting down. The text of the reply is empty if it is not.
         IS_LEAVING(3),
         /// Write the server's dirty pages from the kernel's cache to the disk.
@@ -105,7 +106,19 @@ public record Order(Kind kind, int backend, int other, String slot, boolean forc
 
         private final int seconds;
 
-        Kind(int seconds) {
+        @SuppressWarnings("ImmutableEnumChecker") // List.of makes an immutable copy.
+        private final List<Trait> traits;
+
+        private enum Trait {
+            LONG,
+            STEP_OF_FAILOVER,
+            REBUILD,
+            MAINTENANCE,
+            FOR_LEADER
+        }
+
+        Kind(int seconds, Trait... traits) {
+            this.traits = List.of(traits);
             this.seconds = seconds;
         }
 
@@ -116,17 +129,7 @@ public record Order(Kind kind, int backend, int other, String slot, boolean forc
 
         /// Whether its duration depends on the data, so that the sender waits as long as a server reports progress.
         public boolean isLong() {
-            return switch (this) {
-                case CHECKPOINT,
-                        DEMOTE,
-                        REPLACE_PRIMARY,
-                        SWITCH_OVER,
-                        LEAVE,
-                        RESTART,
-                        RESTART_PRIMARY ->
-                        true;
-                default -> false;
-            };
+            return has(Trait.LONG);
         }
 
         /// The time after which the sender gives up even if there is progress.
@@ -136,28 +139,26 @@ public record Order(Kind kind, int backend, int other, String slot, boolean forc
 
         /// Whether it is a step of a failover, which only the leader may order.
         public boolean isOfFailover() {
-            return compareTo(DEMOTE) >= 0 && compareTo(FOLLOW) <= 0;
+            return has(Trait.STEP_OF_FAILOVER);
         }
 
         /// Whether it replaces the database of a standby.
         public boolean isRebuild() {
-            return compareTo(COPY) >= 0 && compareTo(DISCARD_AND_RESTORE) <= 0;
+            return has(Trait.REBUILD);
         }
 
         /// Whether it turns maintenance mode on or off.
         public boolean isOfMaintenance() {
-            return this == BEGIN_MAINTENANCE || this == END_MAINTENANCE;
+            return has(Trait.MAINTENANCE);
         }
 
         /// Whether the leader carries it out, not the node beside a database.
         public boolean isForLeader() {
-            return this == REPLACE_PRIMARY
-                    || this == SWITCH_OVER
-                    || this == CHECK_SWITCHOVER
-                    || this == CHECK_LEAVE
-                    || this == VACANCY
-                    || this == LEAVE
-                    || this == RESTART_PRIMARY;
+            return has(Trait.FOR_LEADER);
+        }
+
+        private boolean has(Trait trait) {
+            return traits.contains(trait);
         }
     }
 

@@ -8,15 +8,4 @@ import org.pgwatchdog.database.rebuild.RebuildMethod;
 record RebuildRequest(RebuildMethod method, boolean forced) {
     /// The only rebuild that pgwatchdog begins by itself.
     static final RebuildRequest COPY = new RebuildRequest(RebuildMethod.COPY, false);
-
-    static RebuildRequest of(Order order) {
-        return new RebuildRequest(
-                switch (order.kind()) {
-                    case DISCARD_AND_COPY -> RebuildMethod.DISCARD_AND_COPY;
-                    case RESTORE -> RebuildMethod.RESTORE;
-                    case DISCARD_AND_RESTORE -> RebuildMethod.DISCARD_AND_RESTORE;
-                    default -> RebuildMethod.COPY;
-                },
-                order.forced());
-    }
 }

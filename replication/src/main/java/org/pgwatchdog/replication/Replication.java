@@ -8,10 +8,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.IntPredicate;
+import java.util.function.IntFunction;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
-import org.pgwatchdog.command.scheduling.Scheduler;
 import org.pgwatchdog.command.time.PeriodicWatch;
 import org.pgwatchdog.command.time.TimeLimit;
 import org.pgwatchdog.command.time.Waits;
@@ -21,45 +19,22 @@ import org.pgwatchdog.replication.epoch.RecordAuthority;
 import org.pgwatchdog.replication.epoch.Terms;
 import org.pgwatchdog.replication.member.MemberChanges;
 import org.pgwatchdog.replication.observation.LagSample;
-import org.pgwatchdog.replication.report.Outage;
+import org.pgwatchdog.replication.order.Request;
 import org.pgwatchdog.replication.rules.ClusterRecord;
 import org.pgwatchdog.replication.rules.ClusterView;
 import org.pgwatchdog.replication.rules.Details;
 import org.pgwatchdog.replication.rules.Evidence;
 import org.pgwatchdog.replication.rules.FailoverLimits;
 import org.pgwatchdog.replication.rules.Forecast;
-import org.pgwatchdog.replication.rules.LogicalSlots;
 import org.pgwatchdog.replication.rules.MaintenanceMode;
 import org.pgwatchdog.replication.rules.Report;
 import org.pgwatchdog.replication.rules.Rollback;
-import org.pgwatchdog.replication.rules.Succession;
-import org.pgwatchdog.replication.rules.SynchronousMode;
 import org.pgwatchdog.replication.session.Connector;
 import org.pgwatchdog.replication.sql.SqlConnector;
-import org.pgwatchdog.replication.step.Polling;
 import org.pgwatchdog.replication.step.StepFailure;
 
 /// Replication as one node manages it. Thread-safe; all but [#start] and [#changed] block, with a limit.
 public final class Replication implements AutoCloseable {
-    /// How long the cluster's failover waits for a standby that is safe to promote. Afterwards the cluster has no primary, and
-    /// the leader goes on trying.
-    private static final Duration FAILOVER = Duration.ofSeconds(25);
-
-    /// How often the leader looks whether there is a primary.
-    private static final Duration WATCH = Duration.ofSeconds(2);
-
-    /// The same while this node knows of no running primary.
-    private static final Duration WATCH_CLOSELY = Duration.ofMillis(250);
-
-    /// How long there must have been no primary, and no server must have changed its state, before the leader promotes one by
-    /// itself. `primary_fencing` is faster in resuming a held-back primary.
-    private static final Duration VACANCY = Duration.ofSeconds(6);
-
-    /// The same with `replication_synchronous`, where fencing resumes no primary. A failover may be about to begin.
-    private static final Duration VACANCY_WITH_RECORD = Duration.ofSeconds(3);
-
-    /// How long the watch waits for a server whose node is missing.
-    private static final Duration MISSING_HOST_GRACE = Duration.ofMillis(100);
 
     /// How long a status waits for new reports, and the age from which it asks for them.
     private static final Duration STATUS = Duration.ofMillis(500);
@@ -77,34 +52,23 @@ public final class Replication implements AutoCloseable {
     private final SwitchoverProgress progress;
     private final HostDrain drain;
     private final SlowServers slowServers;
+    private final Failovers failovers;
+    private final VacancyWatch vacancyWatch;
     private final LagSample lagSample;
     private final List<CrashRecoveryWatch> crashRecoveries;
-    private final FailoverTurns turns = new FailoverTurns();
     private final AtomicBoolean switching = new AtomicBoolean();
 
     /// The standby that the current switchover has promoted; negative if there is none. If it fails while the switchover waits
     /// for the former primary, an ordinary failover replaces it.
     private volatile int switchedTo = -1;
 
-    private volatile Duration pause = WATCH;
+    private volatile Duration pause = VacancyWatch.PERIOD;
     private final PeriodicWatch watch =
             new PeriodicWatch("primary-vacancy", this::watch, () -> pause);
 
-    /// The primary for which this leader has found no successor yet; negative if there is none.
-    private volatile int lost = -1;
-
-    /// The last failover, if it was the cluster's own and has found no successor.
-    private volatile @Nullable Failover unsuccessful;
-
     private volatile Duration crashRecoveryTimeout = CrashFailover.LOSSLESS_PERIOD;
-    private volatile String vacancy = "";
-    private volatile List<Report.State> states = List.of();
-    private long statesSince;
     private boolean rehearsed;
     private TimeLimit untilWitnessRead = new TimeLimit(Duration.ZERO);
-
-    /// What has been tried so far to fill the present vacancy.
-    private @Nullable Failover filling;
 
     /// @param servers the databases of this host, by their numbers
     public Replication(ReplicationPlan plan, Map<Integer, LocalServer> servers, Cluster cluster) {
@@ -147,6 +111,15 @@ public final class Replication implements AutoCloseable {
         this.progress = new SwitchoverProgress(cluster);
         this.drain = new HostDrain(cluster, switching::get, progress);
         this.slowServers = new SlowServers(databases, cluster);
+        this.failovers = new Failovers(databases, cluster, slowServers);
+        this.vacancyWatch =
+                new VacancyWatch(
+                        databases,
+                        cluster,
+                        authority,
+                        failovers,
+                        switching::get,
+                        () -> members.filter(MemberKeeper::isUrgent).isPresent());
         this.lagSample = new LagSample(databases::look);
         this.crashRecoveries =
                 databases.local().stream()
@@ -221,7 +194,7 @@ public final class Replication implements AutoCloseable {
     /// The cluster has decided something about the backends.
     public void changed() {
         databases.hurry();
-        if (!vacancy.isEmpty() || !states.isEmpty() || pause.equals(WATCH_CLOSELY)) {
+        if (vacancyWatch.isAlert() || !pause.equals(VacancyWatch.PERIOD)) {
             watch.lookNow();
         }
     }
@@ -243,10 +216,8 @@ public final class Replication implements AutoCloseable {
     /// @param old the primary that the cluster gives up
     /// @param successor the standby that an operator has chosen; negative if the best one is to be promoted
     public Reply failOver(int old, int successor) {
-        Failover failover = failover(old, successor, false, false);
         boolean planned = switching.get() && old != switchedTo;
-        Reply reply = run(planned ? failover.planned() : failover.inAHurry(), old, FAILOVER);
-        unsuccessful = reply.succeeded() ? null : failover;
+        Reply reply = failovers.afterVote(old, successor, planned);
         if (planned && reply.succeeded() && reply.report().backend() != old) {
             switchedTo = reply.report().backend();
         }
@@ -276,70 +247,31 @@ public final class Replication implements AutoCloseable {
                                 + backend);
     }
 
-    private Failover failover(int old, int successor, boolean forced, boolean mayAttach) {
-        Succession.Wish wish = new Succession.Wish(old, successor, forced, databases.lastPrimary());
-        return new Failover(databases, cluster, turns, wish, mayAttach);
-    }
-
-    /// Another request can take its turn between two attempts.
-    private Reply runWhileItProgresses(Failover failover, int old) {
-        Reply reply;
-        do {
-            reply = run(failover, old, FAILOVER);
-        } while (failover.onlyNeedsTime() && !Thread.currentThread().isInterrupted());
-        return reply;
-    }
-
-    private Reply run(Failover failover, int old, Duration limit) {
-        return turns.take(failover.mayAttach(), () -> runInTurn(failover, old, limit));
-    }
-
-    private Reply runInTurn(Failover failover, int old, Duration limit) {
-        Report former = databases.lastPrimary();
-        unsuccessful = null;
-        Reply reply = failover.run(limit);
-        if (failover.isOvertaken()) {
-            return reply;
-        }
-        lost = reply.succeeded() ? -1 : old;
-        vacancy = reply.failure().toString();
-        if (reply.succeeded()) {
-            cluster.promoted(reply.report().backend());
-            slowServers.replaced(old);
-            if (!former.details().logicalSlots().isEmpty()) {
-                LogicalSlots.lost(databases.look(reply.report().backend()), former)
-                        .ifPresent(text -> cluster.tell(true, text));
-            }
-        }
-        return reply;
-    }
-
     /// Carries out an operator's order, or has the node do so that it is for.
     public Reply carryOut(Order order) {
-        if (order.kind() == Order.Kind.LEAVE && order.backend() < 0) {
-            return drain.request(order, databases.local(), this::carryOut);
-        }
-        boolean isForLocalPrimary =
-                order.kind() == Order.Kind.LIST_UNLOGGED || order.kind() == Order.Kind.CHECK_LEAVE;
-        if (isForLocalPrimary && order.backend() < 0) {
-            int primary = cluster.view().primary();
-            return databases.isHere(primary)
-                    ? carryOut(new Order(order.kind(), primary, -1, "", order.forced()))
-                    : Reply.done(-1, "");
-        }
-        if (order.kind() == Order.Kind.LOOK && order.forced()) {
-            return databases.askNode(order);
-        }
-        if (!order.kind().isForLeader()) {
-            boolean isPrimary =
-                    order.kind().isRebuild() && cluster.view().primary() == order.backend();
-            return isPrimary
-                    ? Reply.failed(
-                            order.backend(), "backend " + order.backend() + " is the primary")
-                    : databases.send(order);
-        }
-        Optional<Reply> ofLeader = cluster.leads() ? Optional.empty() : databases.sendToNode(order);
-        return ofLeader.orElseGet(() -> lead(order));
+        return switch (Request.of(order)) {
+            case Request.Leave leave when leave.primary() < 0 ->
+                    drain.request(leave, databases.local(), this::carryOut);
+            case Request.CheckLeave check when check.primary() < 0 ->
+                    forLocalPrimary(
+                            primary -> new Request.CheckLeave(primary, -1, check.checksHosts()));
+            case Request.ListUnlogged list when list.backend() < 0 ->
+                    forLocalPrimary(Request.ListUnlogged::new);
+            case Request.Look look when look.awaitsRebuild() -> databases.askNode(order);
+            case Request.Rebuild rebuild when rebuild.backend() == cluster.view().primary() ->
+                    Reply.failed(order.backend(), "backend " + order.backend() + " is the primary");
+            case Request.ToServer _, Request.ToNode _, Request.ToDaemon _ -> databases.send(order);
+            case Request.ToLeader request ->
+                    (cluster.leads() ? Optional.<Reply>empty() : databases.sendToNode(order))
+                            .orElseGet(() -> lead(request));
+        };
+    }
+
+    private Reply forLocalPrimary(IntFunction<Request> request) {
+        int primary = cluster.view().primary();
+        return databases.isHere(primary)
+                ? carryOut(request.apply(primary).order())
+                : Reply.done(-1, "");
     }
 
     /// Carries out the order of another node.
@@ -352,8 +284,8 @@ public final class Replication implements AutoCloseable {
     /// The same with the conditions of a step of a failover. Only for pgwatchdog's own modules.
     @SuppressWarnings("exports")
     public Optional<Reply> answer(Order order, Terms terms) {
-        if (order.kind().isForLeader()) {
-            return Optional.of(lead(order));
+        if (Request.of(order) instanceof Request.ToLeader request) {
+            return Optional.of(lead(request));
         }
         boolean isKept =
                 databases.isHere(order.backend())
@@ -361,52 +293,68 @@ public final class Replication implements AutoCloseable {
         return isKept ? Optional.of(databases.carryOutHere(order, terms)) : Optional.empty();
     }
 
-    private Reply lead(Order order) {
-        if (order.kind() == Order.Kind.VACANCY) {
-            // A leader that cannot be elected grants no permit, so no other remedy would help.
-            String reason = vacancy;
-            return Reply.done(
-                    -1,
-                    reason.isEmpty()
-                            ? reason
-                            : members.flatMap(MemberKeeper::obstacleToElections).orElse(reason));
-        }
+    private Reply lead(Request.ToLeader request) {
         try {
-            for (int named : List.of(order.backend(), order.other())) {
-                if (named >= 0) {
-                    ReplicationPlan.Member _ = databases.plan().member(named);
+            return switch (request) {
+                case Request.Vacancy _ -> Reply.done(-1, whyVacant());
+                case Request.ReplacePrimary replace -> {
+                    requireConfigured(replace.primary(), replace.successor());
+                    yield failovers.replace(replace);
                 }
-            }
-            if (order.kind() == Order.Kind.REPLACE_PRIMARY) {
-                int old = order.backend() < 0 ? lost : order.backend();
-                Failover failover = failover(old, order.other(), order.forced(), true);
-                if (order.equals(ForcedQuorum.PROMOTION)) {
-                    failover.keepsWalOfVoters();
+                case Request.RestartPrimary restart -> {
+                    requireConfigured(restart.primary());
+                    Request prepared =
+                            restart.prepared()
+                                    ? restart
+                                    : Switchover.prepare(restart, this::carryOut);
+                    yield new Restarts(databases, cluster).ofPrimary(prepared.order().backend());
                 }
-                return runWhileItProgresses(failover, old);
-            }
-            return switch (order.kind()) {
-                case RESTART_PRIMARY ->
-                        new Restarts(databases, cluster)
-                                .ofPrimary(Switchover.prepared(order, this::carryOut).backend());
-                case LEAVE -> leave(order);
-                case CHECK_SWITCHOVER, CHECK_LEAVE -> {
-                    requireIdleLeader();
-                    yield new SwitchoverCheck(databases, cluster, order).run();
+                case Request.Handover handover -> {
+                    requireConfigured(handover.primary(), handover.successor());
+                    yield handOver(handover);
                 }
-                default -> switchOver(order);
             };
         } catch (StepFailure e) {
             return Reply.failed(-1, e.trouble());
         }
     }
 
+    private Reply handOver(Request.Handover request) throws StepFailure {
+        return switch (request) {
+            case Request.SwitchOver switchover -> switchOver(switchover, switchover.prepared());
+            case Request.Leave leave -> leave(leave);
+            case Request.CheckSwitchover _, Request.CheckLeave _ -> {
+                requireIdleLeader();
+                yield new SwitchoverCheck(databases, cluster, request).run();
+            }
+        };
+    }
+
+    /// A leader that cannot be elected grants no permit, so no other remedy would help.
+    private String whyVacant() {
+        String reason = failovers.obstacle();
+        return reason.isEmpty()
+                ? reason
+                : members.flatMap(MemberKeeper::obstacleToElections).orElse(reason);
+    }
+
+    private void requireConfigured(int... backends) throws StepFailure {
+        for (int named : backends) {
+            if (named >= 0) {
+                ReplicationPlan.Member _ = databases.plan().member(named);
+            }
+        }
+    }
+
     /// While the request waits for its turn, the switchover of another host can move the leadership.
-    private Reply leave(Order request) throws StepFailure {
+    private Reply leave(Request.Leave request) throws StepFailure {
         boolean led = cluster.leads();
         return drain.grant(
-                request.backend(),
-                () -> led && !cluster.leads() ? carryOut(request) : switchOver(request));
+                request.primary(),
+                () ->
+                        led && !cluster.leads()
+                                ? carryOut(request.order())
+                                : switchOver(request, request.prepared()));
     }
 
     private void requireIdleLeader() throws StepFailure {
@@ -420,9 +368,12 @@ public final class Replication implements AutoCloseable {
     }
 
     /// A failover during the preparation is an ordinary one, so [#switching] is set only afterwards.
-    private Reply switchOver(Order request) throws StepFailure {
+    private Reply switchOver(Request.Handover request, boolean isPrepared) throws StepFailure {
         requireIdleLeader();
-        Order prepared = Switchover.prepared(request, this::carryOut);
+        var prepared =
+                isPrepared
+                        ? request
+                        : (Request.Handover) Switchover.prepare(request, this::carryOut);
         if (!switching.compareAndSet(false, true)) {
             throw StepFailure.of("another switchover is in progress");
         }
@@ -440,36 +391,23 @@ public final class Replication implements AutoCloseable {
     }
 
     private void watch() {
-        pause = WATCH;
+        pause = VacancyWatch.PERIOD;
         members.ifPresent(MemberKeeper::look);
         rehearseOnce();
         samplePrimary();
         databases.records().sampleBound();
         cluster.recordApplies(databases.records().local().isInUse() && !cluster.isInMaintenance());
         ClusterView view = cluster.view();
-        if (!view.inTouch() && promotesByRecord() && !cluster.isInMaintenance()) {
+        if (!view.inTouch() && vacancyWatch.promotesByRecord() && !cluster.isInMaintenance()) {
             cluster.overruleWitnessIf(this::areCommitsLocal);
         }
         watchSwitchover(view.primary());
-        if (!isVacant(view)) {
-            states = List.of();
-            filling = null;
-            boolean isCalm =
-                    view.inTouch()
-                            && lost < 0
-                            && cluster.view().primary() == view.primary()
-                            && members.filter(MemberKeeper::isUrgent).isEmpty();
-            pause = isCalm ? WATCH : WATCH_CLOSELY;
-        } else if (hasSettled(view) && isStillOpen(view)) {
-            fillVacancy(view);
-        } else {
-            pause = WATCH_CLOSELY;
-        }
+        pause = vacancyWatch.check(view);
     }
 
-    /// For a switchover that `pcp_promote_node` has requested, the report comes from [#isVacant].
+    /// For a switchover that `pcp_promote_node` has requested, the report comes from [VacancyWatch].
     private void watchSwitchover(int primary) {
-        if (turns.isTaken()) {
+        if (failovers.isRunning()) {
             progress.notePromotion();
         } else if (primary >= 0 && cluster.leads()) {
             if (switching.get()) {
@@ -485,7 +423,7 @@ public final class Replication implements AutoCloseable {
         if (!untilWitnessRead.spent()) {
             return false;
         }
-        untilWitnessRead = new TimeLimit(WATCH);
+        untilWitnessRead = new TimeLimit(VacancyWatch.PERIOD);
         ClusterRecord record = databases.records().read();
         long elsewhere = record.standbys().stream().filter(id -> !databases.isHere(id)).count();
         boolean allCommitsWait =
@@ -499,10 +437,6 @@ public final class Replication implements AutoCloseable {
                 || (allCommitsWait
                         && !record.standbys().isEmpty()
                         && elsewhere < record.confirmations());
-    }
-
-    private boolean promotesByRecord() {
-        return databases.limits().synchronous() != SynchronousMode.OFF;
     }
 
     /// Java needs some tenths of a second for the first use of the rules, which clients would otherwise wait in a failover. Any
@@ -520,142 +454,6 @@ public final class Replication implements AutoCloseable {
         if (primary >= 0 && !cluster.leads() && !databases.isHere(primary)) {
             CompletableFuture<Reply> _ = databases.lookOnce(primary);
         }
-    }
-
-    /// A primary that does not answer is left to the cluster's vote, unless no other attached backend runs for that vote.
-    private boolean isVacant(ClusterView view) {
-        if (!cluster.leads() || !view.inTouch()) {
-            databases.forgetCutOff();
-            lost = -1;
-            vacancy = "";
-            return false;
-        }
-        if (turns.isTaken() || switching.get()) {
-            return false;
-        }
-        if (authority.contradicts(view)
-                && authority.contradicts(databases.records().read(), view)) {
-            // The failover finds the recorded primary, or replaces it.
-            return true;
-        }
-        Report primary =
-                view.primary() < 0
-                        ? Report.of(-1, Report.State.STANDBY)
-                        : databases.lookUnlessSilent(view.primary());
-        if (primary.is(Report.State.PRIMARY)) {
-            lost = -1;
-            vacancy = "";
-        }
-        boolean isLostAlone =
-                Outage.isLasting(primary)
-                        && databases.records().local().isInUse()
-                        && areAllStandbysDown(view);
-        return (Outage.needsPromotion(primary) || isLostAlone)
-                && (!view.paused() || promotesByRecord() || cluster.isInMaintenance());
-    }
-
-    private boolean areAllStandbysDown(ClusterView view) {
-        return view.attached().stream()
-                .filter(id -> id != view.primary())
-                .allMatch(id -> isStillOpen(view) && staysDown(databases.look(id)));
-    }
-
-    private static boolean staysDown(Report server) {
-        return Outage.isLasting(server) || Outage.staysStarting(server);
-    }
-
-    /// Asking the servers takes time. If the cluster's own failover has begun, it would terminate a primary that was promoted again.
-    private boolean isStillOpen(ClusterView vacant) {
-        return cluster.view().primary() == vacant.primary() && !cluster.isReplacingPrimary();
-    }
-
-    private boolean hasSettled(ClusterView view) {
-        IntPredicate doubtful = id -> view.primary() < 0 && databases.isMissing(id);
-        Collection<Report> reports = databases.lookAtAll(doubtful, MISSING_HOST_GRACE).values();
-        // A server that only sometimes answers within the grace must not prolong the wait.
-        List<Report.State> now =
-                reports.stream()
-                        .filter(one -> !doubtful.test(one.backend()))
-                        .map(Report::state)
-                        .toList();
-        if (!now.equals(states)) {
-            states = now;
-            statesSince = Scheduler.now();
-        }
-        // The wait is for a server that is still starting, or for a failover that is about to
-        // begin. Neither can be expected from a missing host. Without a primary, its backend is
-        // about to be detached, and a promotion that began earlier would wait for its report.
-        boolean hostIsMissing =
-                reports.stream()
-                        .filter(one -> one.is(Report.State.UNKNOWN))
-                        .map(Report::backend)
-                        .anyMatch(id ->
-                                databases.isMissing(id)
-                                        && (view.primary() >= 0 || !view.isAttached(id)));
-        // After a restart of all hosts there is nothing to wait for once every server is up.
-        boolean allHaveBooted =
-                promotesByRecord()
-                        && databases.lastPrimary().backend() < 0
-                        && reports.stream().allMatch(one -> one.is(Report.State.STANDBY));
-        Duration patience = promotesByRecord() ? VACANCY_WITH_RECORD : VACANCY;
-        return lost >= 0
-                || isOnlyTheStatusWrong(view, reports)
-                || hostIsMissing
-                || allHaveBooted
-                || Polling.since(statesSince).compareTo(patience) >= 0;
-    }
-
-    /// Just after a promotion, the status is about to be corrected anyway.
-    private boolean isOnlyTheStatusWrong(ClusterView view, Collection<Report> reports) {
-        int recorded = databases.records().known().base().primary();
-        return Polling.since(statesSince).compareTo(WATCH_CLOSELY) >= 0
-                && (authority.contradicts(view) || !view.isAttached(recorded))
-                && reports.stream()
-                        .anyMatch(one -> one.backend() == recorded && one.is(Report.State.PRIMARY));
-    }
-
-    private void fillVacancy(ClusterView view) {
-        if (lost >= 0 && (lost == view.primary() || (filling == null && view.isAttached(lost)))) {
-            // The lost server is back, and another leader may have promoted it since.
-            lost = -1;
-            filling = null;
-        }
-        if (filling != null) {
-            authority.detachIfLost(view);
-        }
-        String before = vacancy;
-        Failover failover =
-                filling == null ? failover(lost, formerPrimary(view), false, true) : filling;
-        Failover earlier = unsuccessful;
-        if (filling == null && lost >= 0 && earlier != null) {
-            failover.continueAfter(earlier);
-        }
-        boolean hurries =
-                filling == null
-                        && lost < 0
-                        && databases.plan().backends().stream()
-                                .allMatch(id ->
-                                        view.isAttached(id)
-                                                || databases.isMissing(id)
-                                                || databases.isRemote(id));
-        Reply reply = run(hurries ? failover.inAHurry() : failover, lost, WATCH);
-        if (failover.isOvertaken()) {
-            filling = null;
-            return;
-        }
-        filling = reply.succeeded() ? null : failover;
-        pause = failover.onlyNeedsTime() ? WATCH_CLOSELY : pause;
-        if (reply.succeeded() || !vacancy.equals(before)) {
-            cluster.tell(
-                    true,
-                    "the cluster had no primary: " + (reply.succeeded() ? reply.text() : vacancy));
-        }
-    }
-
-    /// The server that keeps its role if it can; negative if there is none.
-    private int formerPrimary(ClusterView view) {
-        int named = authority.contradicts(view) ? -1 : view.primary();
-        return named >= 0 || lost >= 0 ? named : databases.records().known().base().primary();
     }
 
     /// Why the end of maintenance mode would change the primary, which the operator may not expect; empty if it would not.

@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import org.pgwatchdog.command.time.Waits;
+import org.pgwatchdog.replication.order.Request;
 import org.pgwatchdog.replication.rules.ClusterView;
 import org.pgwatchdog.replication.rules.Details;
 import org.pgwatchdog.replication.rules.MaintenanceMode;
@@ -171,7 +172,7 @@ record Restarts(ClusterServers databases, Cluster cluster) {
     }
 
     private Reply restartAndWait(int backend) {
-        Reply reply = databases.send(new Order(Order.Kind.RESTART, backend, -1, "", true));
+        Reply reply = databases.send(new Request.Restart(backend, true).order());
         if (!reply.succeeded()) {
             return reply;
         }

@@ -9,6 +9,7 @@ import org.pgwatchdog.database.LocalServer;
 import org.pgwatchdog.replication.epoch.ForcedFields;
 import org.pgwatchdog.replication.epoch.FullRecord;
 import org.pgwatchdog.replication.membership.Member;
+import org.pgwatchdog.replication.order.Request;
 import org.pgwatchdog.replication.report.WalEnd;
 import org.pgwatchdog.replication.rules.Forecast;
 import org.pgwatchdog.replication.rules.Report;
@@ -52,7 +53,7 @@ record ReturningMember(ManagedServer database, ClusterServers databases) {
         if (timeline <= ForcedFields.of(databases.records().known()).commonTimeline().orElse(1)) {
             return;
         }
-        Reply reply = databases.send(ServerQuestions.checksumOrder(primary.backend(), common));
+        Reply reply = databases.send(new Request.WalChecksum(primary.backend(), common).order());
         if (!reply.succeeded()) {
             throw StepFailure.of(
                     "the server is left as it is, because its WAL could not be compared with the primary's: "

@@ -12,10 +12,6 @@ import org.pgwatchdog.session.SessionException;
 
 /// Reads single facts from a server's WAL and clock, for this node or in answer to an order. Blocks, with a limit.
 record ServerQuestions(ManagedServer database) {
-    static Order checksumOrder(int backend, long lsn) {
-        return new Order(Order.Kind.WAL_CHECKSUM, backend, -1, Long.toString(lsn), false);
-    }
-
     /// The time in the reply to [Order.Kind#LAST_COMMIT] or [Order.Kind#READ_CLOCK]; empty if it has none.
     static Optional<Instant> timeIn(Reply reply) {
         return Optional.of(reply.text())
@@ -23,37 +19,38 @@ record ServerQuestions(ManagedServer database) {
                 .map(text -> Instant.ofEpochMilli(Long.parseLong(text)));
     }
 
-    Reply answer(Order order) throws StepFailure, SessionException {
-        Report report = database.report();
+    Reply clock() throws SessionException {
+        return Reply.of(database.report()).withText(textOf(database.session().clock()));
+    }
+
+    Reply lastCommit() throws StepFailure {
+        Report own = database.report();
         try {
-            String text =
-                    switch (order.kind()) {
-                        case READ_CLOCK -> textOf(database.session().clock());
-                        case LAST_COMMIT -> lastCommit(report);
-                        default -> checksum(report, order.slot());
-                    };
-            return Reply.of(report).withText(text);
+            return Reply.of(own)
+                    .withText(
+                            own.timeline() == 0
+                                    ? ""
+                                    : database.server()
+                                            .walContents()
+                                            .lastCommit(own.position())
+                                            .map(ServerQuestions::textOf)
+                                            .orElse(""));
         } catch (IOException e) {
             throw StepFailure.of(e);
         }
     }
 
-    private String lastCommit(Report own) throws StepFailure, IOException {
-        return own.timeline() == 0
-                ? ""
-                : database.server()
-                        .walContents()
-                        .lastCommit(own.position())
-                        .map(ServerQuestions::textOf)
-                        .orElse("");
-    }
-
-    private String checksum(Report own, String lsn) throws StepFailure, IOException {
-        if (!lsn.matches("[0-9]{1,18}") || own.timeline() == 0) {
+    Reply checksumAt(long lsn) throws StepFailure {
+        Report own = database.report();
+        if (lsn < 0 || own.timeline() == 0) {
             throw StepFailure.of(
                     "the WAL of backend " + own.backend() + " cannot be read at this position");
         }
-        return checksum(own.timeline(), Long.parseLong(lsn));
+        try {
+            return Reply.of(own).withText(checksum(own.timeline(), lsn));
+        } catch (IOException e) {
+            throw StepFailure.of(e);
+        }
     }
 
     /// The text of the reply to [Order.Kind#WAL_CHECKSUM].

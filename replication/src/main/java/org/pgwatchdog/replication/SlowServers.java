@@ -10,6 +10,7 @@ import org.pgwatchdog.command.progress.LongStep;
 import org.pgwatchdog.command.time.Task;
 import org.pgwatchdog.command.time.TimeLimit;
 import org.pgwatchdog.replication.epoch.Terms;
+import org.pgwatchdog.replication.order.Request;
 import org.pgwatchdog.replication.rules.ClusterRecord;
 import org.pgwatchdog.replication.rules.Fitness;
 import org.pgwatchdog.replication.rules.Report;
@@ -126,7 +127,7 @@ public final class SlowServers {
     private List<Reply> tryPortFromOthers(int primary) {
         List<Integer> others =
                 databases.plan().backends().stream().filter(id -> id != primary).toList();
-        var pending = databases.postAll(Order.Kind.TRY_PORT, others, primary, Terms.NONE);
+        var pending = databases.postAll(others, id -> new Request.TryPort(id, primary), Terms.NONE);
         return ClusterServers.awaitAll(pending, Order.Kind.TRY_PORT.limit()).values().stream()
                 .filter(Reply::succeeded)
                 .toList();

@@ -9,6 +9,7 @@ import org.pgwatchdog.command.time.Task;
 import org.pgwatchdog.command.time.Waits;
 import org.pgwatchdog.database.Upstream;
 import org.pgwatchdog.database.WalPosition;
+import org.pgwatchdog.replication.order.Request;
 import org.pgwatchdog.replication.report.WalEnd;
 import org.pgwatchdog.replication.rules.ClusterView;
 import org.pgwatchdog.replication.rules.Details.Flag;
@@ -447,16 +448,14 @@ final class StandbyActions {
                             + databases.plan().user()
                             + " (replication_password, pool_passwd) or the primary's pg_hba.conf");
         }
-        Reply _ = databases.send(Order.of(Order.Kind.ADMIT, primary, backend)).orThrow();
+        Reply _ = databases.send(new Request.Admit(primary, backend).order()).orThrow();
         return upstream;
     }
 
     /// Drops the slot that it had before, once it has let go of it.
     void releaseFormerSlot(Report own, int primary) {
         if (!formerSlot.isEmpty() && own.streamsFrom(primary) && own.receiver().managed()) {
-            if (databases
-                    .send(new Order(Order.Kind.DROP_SLOT, primary, -1, formerSlot, false))
-                    .succeeded()) {
+            if (databases.send(new Request.DropSlot(primary, formerSlot).order()).succeeded()) {
                 tell(
                         false,
                         "has the slot "

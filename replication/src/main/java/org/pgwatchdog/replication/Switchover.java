@@ -5,6 +5,7 @@ import java.util.Optional;
 import java.util.function.Function;
 import org.pgwatchdog.command.time.TimeLimit;
 import org.pgwatchdog.command.time.Waits;
+import org.pgwatchdog.replication.order.Request;
 import org.pgwatchdog.replication.planned.Preparation;
 import org.pgwatchdog.replication.rules.ClusterView;
 import org.pgwatchdog.replication.rules.Report;
@@ -36,34 +37,31 @@ record Switchover(ClusterServers databases, Cluster cluster, SwitchoverProgress 
         record HandedOver(Order request) implements Outcome {}
     }
 
-    /// Prepares a request unless its sender has done that. A sender of an earlier release waits only for a fixed time, after which
+    /// Prepares a request whose sender has not done that. A sender of an earlier release waits only for a fixed time, after which
     /// the operator no longer expects a change.
-    static Order prepared(Order request, Function<Order, Reply> node) throws StepFailure {
-        if (request.forced()) {
-            return request;
-        }
-        TimeLimit sender = new TimeLimit(request.kind().limit());
+    static Request prepare(Request request, Function<Order, Reply> node) throws StepFailure {
+        TimeLimit sender = new TimeLimit(request.order().kind().limit());
         try {
             Order prepared =
                     new Preparation(
                                     node,
                                     _ -> {},
                                     OWN_PREPARATION,
-                                    request.kind() == Order.Kind.LEAVE)
-                            .prepare(request);
+                                    request instanceof Request.Leave)
+                            .prepare(request.order());
             if (sender.spent()) {
                 throw StepFailure.of("the checkpoint has taken too long; repeat the command");
             }
-            return prepared;
+            return Request.of(prepared);
         } catch (Preparation.Failure e) {
             throw new StepFailure(e.trouble());
         }
     }
 
     /// @param request a prepared [Order.Kind#SWITCH_OVER], or [Order.Kind#LEAVE] if the host of the primary is shutting down
-    Outcome run(Order request) throws StepFailure {
-        if (isTakenOver(request.backend(), request.other())) {
-            return execute(request, request.backend(), request.other());
+    Outcome run(Request.Handover request) throws StepFailure {
+        if (isTakenOver(request.primary(), request.successor())) {
+            return execute(request, request.primary(), request.successor());
         }
         Reply check = new SwitchoverCheck(databases, cluster, request).run();
         Reply.LastPrimary primary = check.lastPrimary();
@@ -76,7 +74,7 @@ record Switchover(ClusterServers databases, Cluster cluster, SwitchoverProgress 
         int old = primary.report().backend();
         int successor = check.report().backend();
         return cluster.handOverForSwitchover(old, successor)
-                ? new Outcome.HandedOver(new Order(request.kind(), old, successor, "", true))
+                ? new Outcome.HandedOver(request.preparedFor(old, successor).order())
                 : execute(request, old, successor);
     }
 
@@ -93,7 +91,7 @@ record Switchover(ClusterServers databases, Cluster cluster, SwitchoverProgress 
                 && databases.look(successor).streamsFrom(old);
     }
 
-    private Outcome execute(Order request, int old, int successor) throws StepFailure {
+    private Outcome execute(Request.Handover request, int old, int successor) throws StepFailure {
         awaitOtherEvents();
         progress.reset();
         Optional<String> refusal = cluster.switchOver(successor);
@@ -104,7 +102,7 @@ record Switchover(ClusterServers databases, Cluster cluster, SwitchoverProgress 
             throw StepFailure.of(
                     "backend " + successor + " has not become the primary; see pgwatchdog events");
         }
-        return new Outcome.Ended(done(old, successor, request.kind() != Order.Kind.LEAVE));
+        return new Outcome.Ended(done(old, successor, !request.leaves()));
     }
 
     /// Clients would be held while the request waits in the leader's queue.

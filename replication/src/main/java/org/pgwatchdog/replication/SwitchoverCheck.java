@@ -12,6 +12,7 @@ import java.util.stream.Stream;
 import org.pgwatchdog.command.time.Task;
 import org.pgwatchdog.command.time.TimeLimit;
 import org.pgwatchdog.replication.fitness.ReportFindings;
+import org.pgwatchdog.replication.order.Request;
 import org.pgwatchdog.replication.planned.CatchUp;
 import org.pgwatchdog.replication.rules.ClusterRecord;
 import org.pgwatchdog.replication.rules.ClusterView;
@@ -31,7 +32,7 @@ import org.pgwatchdog.replication.step.StepFailure;
 ///
 /// @param request names the expected primary and the wanted successor, if any. For a host that leaves, the latter is only a
 ///     preference
-record SwitchoverCheck(ClusterServers databases, Cluster cluster, Order request) {
+record SwitchoverCheck(ClusterServers databases, Cluster cluster, Request.Handover request) {
     /// A standby has caught up if it replays the primary's current WAL within this time, at whatever rate the primary writes.
     private static final Duration LAG_MAX = Duration.ofSeconds(2);
 
@@ -49,14 +50,14 @@ record SwitchoverCheck(ClusterServers databases, Cluster cluster, Order request)
         if (cluster.isInMaintenance() || MaintenanceMode.isReported(reports.values())) {
             throw StepFailure.of(MaintenanceMode.OBSTACLE);
         }
-        if (request.backend() >= 0 && request.backend() != old) {
+        if (request.primary() >= 0 && request.primary() != old) {
             throw StepFailure.of(
                     "backend "
-                            + request.backend()
+                            + request.primary()
                             + " is no longer the primary; see pgwatchdog status");
         }
         Report primary = reports.getOrDefault(old, Report.unknown(old));
-        if (request.backend() >= 0 && primary.is(Report.State.UNKNOWN)) {
+        if (request.primary() >= 0 && primary.is(Report.State.UNKNOWN)) {
             return reply(primary, Report.unknown(-1), "the primary does not answer");
         }
         if (!primary.is(Report.State.PRIMARY)) {
@@ -89,17 +90,15 @@ record SwitchoverCheck(ClusterServers databases, Cluster cluster, Order request)
     }
 
     private boolean checksHosts() {
-        return request.forced()
-                && (request.kind() == Order.Kind.CHECK_SWITCHOVER
-                        || request.kind() == Order.Kind.CHECK_LEAVE);
-    }
-
-    private boolean leaves() {
-        return request.kind() == Order.Kind.LEAVE || request.kind() == Order.Kind.CHECK_LEAVE;
+        return switch (request) {
+            case Request.CheckSwitchover check -> check.checksHosts();
+            case Request.CheckLeave check -> check.checksHosts();
+            case Request.SwitchOver _, Request.Leave _ -> false;
+        };
     }
 
     private int wanted() {
-        return leaves() ? -1 : request.other();
+        return request.leaves() ? -1 : request.successor();
     }
 
     private void checkPrimary(Report primary) throws StepFailure {
@@ -109,7 +108,7 @@ record SwitchoverCheck(ClusterServers databases, Cluster cluster, Order request)
                             + " stop PostgreSQL there, and a standby will be promoted");
         }
         Optional<Trouble> broken = primary.details().warning(Trouble.Code.CONFIGURATION_ERROR);
-        if (broken.isPresent() && !leaves()) {
+        if (broken.isPresent() && !request.leaves()) {
             throw StepFailure.of(
                     "backend "
                             + primary.backend()
@@ -122,7 +121,7 @@ record SwitchoverCheck(ClusterServers databases, Cluster cluster, Order request)
         List<Report> serving =
                 candidates.stream().filter(one -> serves(one, view, primary)).toList();
         TimeLimit time =
-                new TimeLimit(request.kind() == Order.Kind.SWITCH_OVER ? FINAL_LAG_MAX : LAG_MAX);
+                new TimeLimit(request instanceof Request.SwitchOver ? FINAL_LAG_MAX : LAG_MAX);
         for (Report one : serving) {
             if (hasReplayed(one, primary)
                     || Polling.until(
@@ -144,7 +143,7 @@ record SwitchoverCheck(ClusterServers databases, Cluster cluster, Order request)
         return reply(
                 primary,
                 nearest,
-                request.kind() == Order.Kind.LEAVE
+                request instanceof Request.Leave
                         ? ""
                         : name + " has not caught up with the primary");
     }
@@ -213,7 +212,7 @@ record SwitchoverCheck(ClusterServers databases, Cluster cluster, Order request)
                                                 -databases.limits().rankOf(one.backend()))
                                         .thenComparingInt(
                                                 one -> LogicalSlots.missingOn(one, primary).size())
-                                        .thenComparing(one -> one.backend() != request.other())
+                                        .thenComparing(one -> one.backend() != request.successor())
                                         .thenComparing(one ->
                                                 !ReportFindings.isFullySuitable(one, primary))
                                         .thenComparing(
@@ -235,7 +234,7 @@ record SwitchoverCheck(ClusterServers databases, Cluster cluster, Order request)
         }
         // This is the last chance for a host that leaves, so it cannot wait for a better standby.
         List<Report> serving = fit.stream().filter(one -> serves(one, view, primary)).toList();
-        return request.kind() == Order.Kind.LEAVE && !serving.isEmpty() ? serving : fit;
+        return request instanceof Request.Leave && !serving.isEmpty() ? serving : fit;
     }
 
     private StepFailure noStandby() {
@@ -273,7 +272,7 @@ record SwitchoverCheck(ClusterServers databases, Cluster cluster, Order request)
                 candidates.stream()
                         .filter(one -> evidence.objectionToSwitchover(one.backend()).isEmpty())
                         .toList();
-        if (!safe.isEmpty() || (leaves() && !checksHosts())) {
+        if (!safe.isEmpty() || (request.leaves() && !checksHosts())) {
             return safe.isEmpty() ? candidates : safe;
         }
         int best = candidates.getFirst().backend();

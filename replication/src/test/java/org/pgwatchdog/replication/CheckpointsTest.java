@@ -13,6 +13,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.pgwatchdog.command.progress.LongStep;
 import org.pgwatchdog.replication.epoch.Terms;
+import org.pgwatchdog.replication.order.Request;
 import org.pgwatchdog.replication.rules.Trouble;
 import org.pgwatchdog.replication.sql.Checkpoints;
 import org.pgwatchdog.replication.sql.SqlConnector;
@@ -73,14 +74,11 @@ class CheckpointsTest {
                         trio.plan().members().getFirst(),
                         Optional.of(trio.server(0)),
                         new SqlConnector(trio::plan, Map.of(0, trio.server(0))))) {
-            Reply reply = database.carryOut(Order.checkpoint(0), Terms.NONE, () -> {});
+            Reply reply = database.carryOut(new Request.Checkpoint(0, false), Terms.NONE, () -> {});
             assertThat(reply.failure()).isEqualTo(Trouble.NONE);
             assertThat(reply.bytes()).isZero();
             assertThat(
-                            database.carryOut(
-                                            Order.of(Order.Kind.CHECKPOINT, 0),
-                                            Terms.NONE,
-                                            () -> {})
+                            database.carryOut(new Request.Checkpoint(0, true), Terms.NONE, () -> {})
                                     .bytes())
                     .isPositive();
         }

@@ -12,8 +12,8 @@ import org.pgwatchdog.command.time.PeriodicWatch;
 import org.pgwatchdog.core.model.NodeId;
 import org.pgwatchdog.database.LocalServer;
 import org.pgwatchdog.database.MaintenanceMarker;
-import org.pgwatchdog.replication.Order;
 import org.pgwatchdog.replication.Reply;
+import org.pgwatchdog.replication.order.Request;
 import org.pgwatchdog.replication.rules.Report;
 import org.pgwatchdog.replication.rules.Trouble;
 import org.pgwatchdog.replication.rules.WalHistory;
@@ -29,7 +29,7 @@ public final class Maintenance {
     /// How often a node in the mode asks the others.
     private static final Duration COMPARISON = Duration.ofSeconds(1);
 
-    private static final Order STATE = Order.of(Order.Kind.MAINTENANCE_STATE, -1);
+    private static final Request.OfMaintenance STATE = new Request.MaintenanceState();
 
     private final MaintenanceMarker marker;
     private final Collection<LocalServer> servers;
@@ -80,23 +80,30 @@ public final class Maintenance {
         watch.close();
     }
 
-    /// Carries out a node's order about the mode of this node.
-    Reply answer(Order order) {
-        if (order.kind() == Order.Kind.MAINTENANCE_STATE) {
-            boolean isOn = on;
-            return new Reply(
-                    Trouble.NONE, "", Report.unknown(-1), WalHistory.NONE, generation, isOn);
-        }
-        boolean wanted = order.kind() == Order.Kind.BEGIN_MAINTENANCE;
-        if (order.other() >= 0) {
-            return setHere(wanted, order.other());
+    /// Carries out a node's request about the mode of this node.
+    Reply answer(Request.OfMaintenance request) {
+        return switch (request) {
+            case Request.MaintenanceState _ -> state();
+            case Request.BeginMaintenance begin -> setByNode(true, begin.generation());
+            case Request.EndMaintenance end -> setByNode(false, end.generation());
+        };
+    }
+
+    private Reply state() {
+        boolean isOn = on;
+        return new Reply(Trouble.NONE, "", Report.unknown(-1), WalHistory.NONE, generation, isOn);
+    }
+
+    private Reply setByNode(boolean wanted, int ordered) {
+        if (ordered >= 0) {
+            return setHere(wanted, ordered);
         }
         // A node of an earlier release sends no generation.
         return setHere(wanted, wanted ? latestGeneration(states()) : generation + (on ? 1 : 0));
     }
 
     private List<Reply> states() {
-        return cluster.askOthers(STATE);
+        return cluster.askOthers(STATE.order());
     }
 
     private int latestGeneration(List<Reply> states) {
@@ -217,10 +224,10 @@ public final class Maintenance {
         }
         nodes.removeAll(missing);
         int latest = latestGeneration(nodes.stream().map(id -> send(id, STATE)).toList());
-        Order order =
+        Request.OfMaintenance order =
                 wanted
-                        ? Order.of(Order.Kind.BEGIN_MAINTENANCE, -1, latest)
-                        : Order.of(Order.Kind.END_MAINTENANCE, -1, latest + 1);
+                        ? new Request.BeginMaintenance(latest, false)
+                        : new Request.EndMaintenance(latest + 1, false);
         for (NodeId id : nodes) {
             Reply reply = send(id, order);
             if (!reply.succeeded()) {
@@ -254,10 +261,10 @@ public final class Maintenance {
         return state.succeeded() || OrderJson.isNotUnderstood(state);
     }
 
-    private Reply send(NodeId id, Order order) {
+    private Reply send(NodeId id, Request.OfMaintenance request) {
         // A node without manage_replication has no reply, and never promotes a server.
         return cluster.isLocal(id)
-                ? answer(order)
-                : cluster.ask(id, order).orElse(Reply.done(-1, ""));
+                ? answer(request)
+                : cluster.ask(id, request.order()).orElse(Reply.done(-1, ""));
     }
 }

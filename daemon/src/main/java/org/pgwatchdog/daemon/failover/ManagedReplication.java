@@ -39,6 +39,7 @@ import org.pgwatchdog.replication.member.MemberChanges;
 import org.pgwatchdog.replication.member.MemberNode;
 import org.pgwatchdog.replication.membership.Member;
 import org.pgwatchdog.replication.membership.Members;
+import org.pgwatchdog.replication.order.Request;
 import org.pgwatchdog.replication.rules.ClusterView;
 import org.pgwatchdog.replication.rules.MaintenanceMode;
 import org.pgwatchdog.replication.rules.Report;
@@ -137,11 +138,12 @@ public final class ManagedReplication implements ReplicationAccess, AutoCloseabl
                                     + peer
                                     + " as its leader"));
         }
-        return switch (order.kind()) {
-            case EXPECT_RESTART -> Optional.of(cluster.restarts().receive(order.backend()));
-            case BEGIN_MAINTENANCE, END_MAINTENANCE, MAINTENANCE_STATE ->
-                    Optional.of(maintenance().answer(order));
-            default -> replication.answer(order, request.terms());
+        return switch (Request.of(order)) {
+            case Request.ExpectRestart restart ->
+                    Optional.of(cluster.restarts().receive(restart.backend()));
+            case Request.OfMaintenance mode -> Optional.of(maintenance().answer(mode));
+            case Request.ToServer _, Request.ToNode _, Request.ToLeader _ ->
+                    replication.answer(order, request.terms());
         };
     }
 
@@ -237,17 +239,17 @@ public final class ManagedReplication implements ReplicationAccess, AutoCloseabl
 
     /// Carries out an operator's order. Blocks.
     public Reply carryOut(Order order) {
-        if (!order.kind().isOfMaintenance()) {
-            return replication.carryOut(order);
+        Request request = Request.of(order);
+        if (request instanceof Request.BeginMaintenance begin) {
+            return maintenance().setEverywhere(true, begin.forced());
         }
-        boolean begins = order.kind() == Order.Kind.BEGIN_MAINTENANCE;
-        Optional<String> obstacle =
-                begins || order.forced() ? Optional.empty() : replication.whyMaintenanceMustLast();
-        return obstacle.map(why -> Reply.failed(-1, why))
-                .orElseGet(() ->
-                        begins
-                                ? maintenance().setEverywhere(true, order.forced())
-                                : endMaintenance(order.forced()));
+        if (request instanceof Request.EndMaintenance end) {
+            Optional<String> obstacle =
+                    end.forced() ? Optional.empty() : replication.whyMaintenanceMustLast();
+            return obstacle.map(why -> Reply.failed(-1, why))
+                    .orElseGet(() -> endMaintenance(end.forced()));
+        }
+        return replication.carryOut(order);
     }
 
     /// An operator who has restored the primary must learn that the cluster does not stay in that state.

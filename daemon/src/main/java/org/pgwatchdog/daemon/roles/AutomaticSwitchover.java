@@ -10,6 +10,7 @@ import java.util.function.Supplier;
 import org.pgwatchdog.replication.Order;
 import org.pgwatchdog.replication.Reply;
 import org.pgwatchdog.replication.fitness.FindingKind;
+import org.pgwatchdog.replication.order.Request;
 import org.pgwatchdog.replication.planned.Preparation;
 import org.pgwatchdog.replication.rules.HostFinding;
 import org.pgwatchdog.replication.rules.LogicalSlots;
@@ -43,7 +44,7 @@ record AutomaticSwitchover(
             try {
                 return execute(
                         new Preparation(node, _ -> {}, PREPARATION, false)
-                                .prepare(Order.of(Order.Kind.SWITCH_OVER, primary, target)));
+                                .prepare(new Request.SwitchOver(primary, target, false).order()));
             } catch (Preparation.Failure e) {
                 obstacle = Optional.of(e.trouble().toString());
             }
@@ -62,7 +63,7 @@ record AutomaticSwitchover(
 
     /// Only an operator may give up logical slots, unless the end of the host would lose them anyway.
     private Optional<String> objection(int primary, int target) {
-        Reply check = node.apply(Order.of(Order.Kind.CHECK_SWITCHOVER, primary, target));
+        Reply check = node.apply(new Request.CheckSwitchover(primary, target, false).order());
         Reply.LastPrimary current = check.lastPrimary();
         if (current == null || !current.report().answers()) {
             return Optional.of(check.succeeded() ? check.text() : check.failure().toString());

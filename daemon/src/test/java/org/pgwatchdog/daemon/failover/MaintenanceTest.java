@@ -16,6 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.pgwatchdog.database.MaintenanceMarker;
 import org.pgwatchdog.replication.Order;
 import org.pgwatchdog.replication.Reply;
+import org.pgwatchdog.replication.order.Request;
 
 /// Three nodes in maintenance mode, of which node 0 then loses power.
 class MaintenanceTest {
@@ -37,13 +38,17 @@ class MaintenanceTest {
         return new MaintenanceMarker(Files.createDirectories(home.resolve("node" + id)));
     }
 
+    private static Reply answer(Maintenance node, Order order) {
+        return node.answer((Request.OfMaintenance) Request.of(order));
+    }
+
     private Maintenance boot(int id) throws IOException {
         if (marker(id).exists()) {
             Files.writeString(
                     marker(id).stateDirectory().resolve("maintenance"), "an-earlier-boot");
         }
         var node = new Maintenance(marker(id), List.of(), new ThreeNodes(id, running));
-        running.put(id, node::answer);
+        running.put(id, order -> answer(node, order));
         node.compareWithOthers();
         return node;
     }
@@ -122,7 +127,7 @@ class MaintenanceTest {
                 order ->
                         order.kind().isOfMaintenance()
                                 ? Reply.failed(-1, "node 1 does not answer")
-                                : survivor.answer(order));
+                                : answer(survivor, order));
         assertThat(first.setEverywhere(false, false).succeeded()).isFalse();
 
         survivor.compareWithOthers();

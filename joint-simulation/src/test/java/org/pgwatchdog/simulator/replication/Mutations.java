@@ -93,7 +93,7 @@ final class Mutations {
             case RESUMES_A_PRIMARY_WITHOUT_THE_RECORD ->
                     List.of(
                             returning("RecordedPrimary.mayResume", true),
-                            returning("Replication.promotesByRecord", false));
+                            returning("VacancyWatch.promotesByRecord", false));
             case PROMOTES_WITHOUT_FINDINGS ->
                     List.of(
                             before(

@@ -10,6 +10,7 @@ import org.pgwatchdog.command.time.TimeLimit;
 import org.pgwatchdog.command.time.Waits;
 import org.pgwatchdog.replication.Order;
 import org.pgwatchdog.replication.Reply;
+import org.pgwatchdog.replication.order.Request;
 import org.pgwatchdog.replication.rules.Report;
 import org.pgwatchdog.replication.rules.Trouble;
 import org.pgwatchdog.replication.rules.Upkeep;
@@ -82,21 +83,21 @@ public final class Preparation {
     ///
     /// @return the request to send now. It is unchanged if there is nothing to prepare, or if the leader has to do that
     public Order prepare(Order request) throws Failure {
-        return switch (request.kind()) {
-            case SWITCH_OVER, LEAVE -> prepareSwitchover(request);
-            case RESTART_PRIMARY -> {
-                primary = request.backend();
-                repeatUntilShort(UNHURRIED, this::checkpoint);
-                yield new Order(request.kind(), primary, -1, "", true);
-            }
-            default -> request;
-        };
+        Request typed = Request.of(request);
+        if (typed instanceof Request.RestartPrimary restart) {
+            primary = restart.primary();
+            repeatUntilShort(UNHURRIED, this::checkpoint);
+            return new Request.RestartPrimary(primary, true).order();
+        }
+        return typed instanceof Request.SwitchOver || typed instanceof Request.Leave
+                ? prepareSwitchover((Request.Handover) typed).order()
+                : request;
     }
 
-    private Order prepareSwitchover(Order request) throws Failure {
-        primary = request.backend();
-        Reply first = check(request, request.other(), true);
-        boolean leaves = request.kind() == Order.Kind.LEAVE;
+    private Request prepareSwitchover(Request.Handover request) throws Failure {
+        primary = request.primary();
+        Reply first = check(request, request.successor(), true);
+        boolean leaves = request.leaves();
         // Only the leader knows whether a server that leaves is still the primary when its turn
         // comes. The refusal of an unfit successor has the code of the finding.
         boolean isLeftToLeader =
@@ -131,7 +132,7 @@ public final class Preparation {
                         awaitSuccessor(request, recheck(request, false));
                     });
         }
-        return new Order(request.kind(), leaves ? request.backend() : primary, successor, "", true);
+        return request.preparedFor(leaves ? request.primary() : primary, successor);
     }
 
     private interface Round {
@@ -162,7 +163,7 @@ public final class Preparation {
         }
     }
 
-    private void awaitSuccessor(Order request, Reply first) throws Failure {
+    private void awaitSuccessor(Request.Handover request, Reply first) throws Failure {
         var catchUp = new CatchUp(Scheduler::now);
         for (Reply reply = first; ; reply = recheck(request, false)) {
             require(reply);
@@ -202,25 +203,26 @@ public final class Preparation {
     }
 
     /// Keeps the successor that has been prepared, as long as it is ready.
-    private Reply recheck(Order request, boolean checksHosts) {
-        if (successor >= 0 && request.other() < 0) {
+    private Reply recheck(Request.Handover request, boolean checksHosts) {
+        if (successor >= 0 && request.successor() < 0) {
             Reply same = check(request, successor, checksHosts);
             if (same.succeeded() && !same.busy()) {
                 return same;
             }
         }
-        Reply reply = check(request, request.other(), checksHosts);
+        Reply reply = check(request, request.successor(), checksHosts);
         return reply.succeeded() || !Waits.sleep(LEADER_CHANGE)
                 ? reply
-                : check(request, request.other(), checksHosts);
+                : check(request, request.successor(), checksHosts);
     }
 
-    private Reply check(Order request, int wanted, boolean checksHosts) {
-        Order.Kind kind =
-                request.kind() == Order.Kind.LEAVE
-                        ? Order.Kind.CHECK_LEAVE
-                        : Order.Kind.CHECK_SWITCHOVER;
-        return node.apply(new Order(kind, primary, wanted, "", checksHosts && !mustProceed));
+    private Reply check(Request.Handover request, int wanted, boolean checksHosts) {
+        boolean hosts = checksHosts && !mustProceed;
+        Request check =
+                request.leaves()
+                        ? new Request.CheckLeave(primary, wanted, hosts)
+                        : new Request.CheckSwitchover(primary, wanted, hosts);
+        return node.apply(check.order());
     }
 
     private static void require(Reply reply) throws Failure {

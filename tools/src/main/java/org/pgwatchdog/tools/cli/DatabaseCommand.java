@@ -6,6 +6,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.pgwatchdog.replication.Order;
 import org.pgwatchdog.replication.Reply;
+import org.pgwatchdog.replication.order.Request;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -77,8 +78,7 @@ final class DatabaseCommand extends CommandGroup {
 
         @Override
         Preview preview(Losses known) throws BadConfiguration {
-            return Preview.of(
-                    daemon, new Order(Order.Kind.CHECK_SWITCHOVER, -1, successor, "", true));
+            return Preview.of(daemon, new Request.CheckSwitchover(-1, successor, true).order());
         }
 
         @Override
@@ -88,7 +88,7 @@ final class DatabaseCommand extends CommandGroup {
 
         @Override
         Order order() {
-            return Order.of(Order.Kind.SWITCH_OVER, -1, successor);
+            return new Request.SwitchOver(-1, successor, false).order();
         }
     }
 
@@ -115,7 +115,7 @@ final class DatabaseCommand extends CommandGroup {
 
         @Override
         Preview preview(Losses known) throws BadConfiguration {
-            return Preview.of(daemon, new Order(Order.Kind.CHECK_LEAVE, -1, -1, "", true));
+            return Preview.of(daemon, new Request.CheckLeave(-1, -1, true).order());
         }
 
         @Override
@@ -214,7 +214,7 @@ final class DatabaseCommand extends CommandGroup {
 
         @Override
         Order order() {
-            return new Order(Order.Kind.REPLACE_PRIMARY, old, successor, "", force);
+            return new Request.ReplacePrimary(old, successor, force, false).order();
         }
     }
 

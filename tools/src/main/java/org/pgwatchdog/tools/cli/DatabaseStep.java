@@ -16,6 +16,7 @@ import org.pgwatchdog.daemon.failover.StandaloneReplication;
 import org.pgwatchdog.daemon.wiring.UserFiles;
 import org.pgwatchdog.replication.Order;
 import org.pgwatchdog.replication.Reply;
+import org.pgwatchdog.replication.order.Request;
 import org.pgwatchdog.replication.planned.HostShutdown;
 import org.pgwatchdog.replication.planned.Preparation;
 import org.pgwatchdog.replication.report.RepairCommand;
@@ -205,12 +206,7 @@ abstract class DatabaseStep extends DaemonCommand {
         while (true) {
             try {
                 return executor.carryOut(
-                        new Order(
-                                Order.Kind.LOOK,
-                                order().backend(),
-                                -1,
-                                "",
-                                order().kind().isRebuild()));
+                        new Request.Look(order().backend(), order().kind().isRebuild()).order());
             } catch (IOException e) {
                 if (silence.spent()) {
                     throw e;

@@ -3,6 +3,7 @@ package org.pgwatchdog.tools.cli;
 import java.io.IOException;
 import org.pgwatchdog.daemon.control.ControlAnswer;
 import org.pgwatchdog.replication.Order;
+import org.pgwatchdog.replication.order.Request;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -33,7 +34,7 @@ final class MaintenanceCommand extends CommandGroup {
 
         @Override
         Order order() {
-            return new Order(Order.Kind.BEGIN_MAINTENANCE, -1, -1, "", force);
+            return new Request.BeginMaintenance(-1, force).order();
         }
     }
 
@@ -67,7 +68,7 @@ final class MaintenanceCommand extends CommandGroup {
 
         @Override
         Order order() {
-            return new Order(Order.Kind.END_MAINTENANCE, -1, -1, "", force);
+            return new Request.EndMaintenance(-1, force).order();
         }
     }
 }

@@ -35,6 +35,12 @@ final class ReferenceTest {
     }
 
     @Test
+    void ordersAreCurrent() throws Exception {
+        new ReferencePage("docs/development/protocol/peer.md")
+                .assertCurrent(OrderReference.markdown());
+    }
+
+    @Test
     void metricsAreCurrent() throws IOException {
         METRICS.assertCurrent(HttpReference.metrics());
     }
