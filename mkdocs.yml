@@ -94,6 +94,7 @@ nav:
       - development/bridge.md
       - development/deviations.md
       - development/diagnostics.md
+      - development/library.md
       - development/invariants.md
       - development/leases-and-permits.md
       - development/operations.md

@@ -2,9 +2,11 @@ package org.pgwatchdog.tools.api;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.lang.classfile.ClassFile;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -12,8 +14,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.SortedSet;
+import java.util.TreeSet;
+import javax.tools.ToolProvider;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -37,6 +42,40 @@ final class ReleasedApiTest {
         }
         assertThat(lines).hasSizeGreaterThan(1000);
         assertThat(lost).as("what release %s has promised", release).isEmpty();
+    }
+
+    @Test
+    void noTypeIsExportedUnlessThatIsIntended() throws IOException {
+        Set<String> added = new TreeSet<>(ExportedApi.of(Path.of("..")).keySet());
+        Files.readAllLines(Path.of("src/test/resources/api/0.3.0.txt")).forEach(added::remove);
+
+        assertThat(added)
+                .as("types in exported packages since the last release")
+                .containsExactlyInAnyOrderElementsOf(
+                        Files.readAllLines(Path.of("src/test/resources/api/unreleased.txt")));
+    }
+
+    @Test
+    void theExampleForOtherProgramsCompiles(@TempDir Path directory) throws IOException {
+        String page = Files.readString(Path.of("../docs/development/library.md"));
+        Path source =
+                Files.writeString(
+                        directory.resolve("CountBackends.java"),
+                        page.substring(page.indexOf("import "), page.lastIndexOf("```")));
+        var errors = new ByteArrayOutputStream();
+
+        int status =
+                ToolProvider.getSystemJavaCompiler()
+                        .run(
+                                null,
+                                null,
+                                errors,
+                                "-proc:none",
+                                "-cp",
+                                System.getProperty("java.class.path"),
+                                source.toString());
+
+        assertThat(status).as(errors.toString(StandardCharsets.UTF_8)).isZero();
     }
 
     @Test
