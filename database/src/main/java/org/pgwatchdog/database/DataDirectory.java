@@ -27,7 +27,6 @@ import org.pgwatchdog.database.process.Postmaster;
 import org.pgwatchdog.database.process.PreallocatedCalls;
 import org.pgwatchdog.database.process.ProcessStat;
 import org.pgwatchdog.database.process.ServerProcesses;
-import org.pgwatchdog.database.process.SuspendedServer;
 
 /// The data directory of a PostgreSQL server: what its files say about the server, and the file that makes it a standby.
 ///
@@ -95,7 +94,7 @@ public record DataDirectory(Path path) implements ServerFiles {
 
     /// Whether a signal has stopped the postmaster, as fencing does.
     public boolean isSuspended() throws IOException {
-        return postmaster().filter(SuspendedServer::isSuspended).isPresent();
+        return postmaster().filter(ProcessStat::isSuspended).isPresent();
     }
 
     /// Whether a process of it runs.
@@ -183,7 +182,10 @@ public record DataDirectory(Path path) implements ServerFiles {
 
     /// The process `startup`, `checkpointer` or `walwriter` of the running server; empty if it has none now.
     public Optional<ProcessHandle> backgroundProcess(String name) throws IOException {
-        return new ServerProcesses(this).find(name);
+        Optional<Postmaster> postmaster = postmaster();
+        return postmaster.isEmpty()
+                ? Optional.empty()
+                : new ServerProcesses(postmaster.get()).find(name);
     }
 
     /// Runs an action on another thread when a [#backgroundProcess] exits, or at once if the kernel cannot report that.

@@ -29,7 +29,7 @@ import org.pgwatchdog.replication.sql.Sql;
 public final class ConfigurationCopy {
     /// The custom parameter that lists the parameters and files whose differences are not reported.
     /// Only for pgwatchdog's own modules.
-    public static final String INTENDED = "pgwatchdog.intended_differences";
+    public static final String INTENDED = SettingComparison.INTENDED;
 
     /// Only for pgwatchdog's own modules.
     public static final String HBA = "pg_hba.conf";

@@ -54,6 +54,10 @@ public final class ProcessStat {
         }
     }
 
+    public static boolean isSuspended(Postmaster postmaster) {
+        return state(postmaster.pid()) == 'T';
+    }
+
     /// Whether the process has exited, and is waiting for its parent to notice that.
     public static boolean isZombie(long pid) {
         return state(pid) == 'Z';

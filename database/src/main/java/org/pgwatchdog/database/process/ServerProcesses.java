@@ -6,10 +6,9 @@ import java.nio.file.NoSuchFileException;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import org.pgwatchdog.database.DataDirectory;
 
 /// Finds the background processes of a server by their titles, which is also possible while it accepts no connections.
-public record ServerProcesses(DataDirectory data) {
+public record ServerProcesses(Postmaster postmaster) {
     /// What can follow the name of a background process. The title of a session has a database and a client there.
     private static final String ACTIVITY = "( +(recovering|waiting|performing)\\b.*)?";
 
@@ -17,11 +16,7 @@ public record ServerProcesses(DataDirectory data) {
     ///
     /// @param name `startup`, `checkpointer` or `walwriter`
     public Optional<ProcessHandle> find(String name) throws IOException {
-        Optional<Postmaster> postmaster = data.postmaster();
-        if (postmaster.isEmpty()) {
-            return Optional.empty();
-        }
-        long pid = postmaster.get().pid();
+        long pid = postmaster.pid();
         Pattern title = Pattern.compile("postgres: (.*: )?" + Pattern.quote(name) + ACTIVITY);
         try {
             // Background processes come before the sessions in this list.

@@ -19,10 +19,6 @@ public final class SuspendedServer {
 
     private SuspendedServer() {}
 
-    public static boolean isSuspended(Postmaster postmaster) {
-        return state(postmaster.pid()) == 'T';
-    }
-
     /// Whether a signal to shut down waits for the suspended postmaster.
     public static boolean isToStop(Postmaster postmaster) throws IOException {
         Path status = ProcessStat.file(postmaster.pid(), "status");

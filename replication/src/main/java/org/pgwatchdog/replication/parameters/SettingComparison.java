@@ -7,7 +7,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
-import org.pgwatchdog.replication.ConfigurationCopy;
 import org.pgwatchdog.replication.advice.HostWording;
 import org.pgwatchdog.replication.fitness.FindingKind;
 import org.pgwatchdog.replication.parameters.ServerProfile.Origin;
@@ -22,6 +21,9 @@ import org.pgwatchdog.replication.rules.HostFinding;
 /// @param planned the values that `setup` is about to write on this host, by parameter
 public record SettingComparison(
         ServerProfile primary, ServerProfile local, Map<String, String> planned, HostWording host) {
+    /// The parameter in which an operator lists the settings that may differ.
+    public static final String INTENDED = "pgwatchdog.intended_differences";
+
     /// Parameters that describe a host, that only a standby needs, or that pgwatchdog manages.
     private static final Pattern OF_HOST =
             Pattern.compile(
@@ -148,8 +150,7 @@ public record SettingComparison(
         if (theirs.value().isEmpty() == ours.value().isEmpty()) {
             return FindingKind.SETTINGS_DIFFER.onHost(
                     name + " has another value on " + host.inCause() + " than on the primary",
-                    "use the same value on both hosts, or add the name to "
-                            + ConfigurationCopy.INTENDED);
+                    "use the same value on both hosts, or add the name to " + INTENDED);
         }
         return FindingKind.SETTINGS_DIFFER.onHost(
                 name

@@ -3,11 +3,13 @@ package org.pgwatchdog.replication.report;
 import java.time.Duration;
 import org.pgwatchdog.command.progress.StepProgress;
 import org.pgwatchdog.replication.rules.Report;
-import org.pgwatchdog.replication.rules.Upkeep;
 
 /// Estimates from a standby's report how long its WAL replay will take. A replay that is paused, delayed or blocked by a query
 /// is assumed to continue, because a promotion removes these obstacles.
 public final class ReplayTime {
+    /// The replay lag, in bytes, at which any standby has caught up.
+    public static final long LAG_MAX = 16 << 20;
+
     /// The longest estimate, which also stands for a replay that has stalled.
     public static final Duration NEVER = Duration.ofDays(1);
 
@@ -55,7 +57,7 @@ public final class ReplayTime {
 
     /// Returns the lag in bytes that is normal for a standby: [Upkeep#LAG_MAX], or what it replays in a second if that is more.
     public static long negligibleLag(Report standby) {
-        return Math.max(Upkeep.LAG_MAX, replayOf(standby).bytesPerSecond());
+        return Math.max(LAG_MAX, replayOf(standby).bytesPerSecond());
     }
 
     /// Whether a server only needs time: it is starting, catching up or being promoted, and has not stalled.

@@ -46,7 +46,7 @@ public final class Upkeep {
     private static final Duration BEFORE_CHECKPOINT = Duration.ofSeconds(10);
 
     /// The replay lag, in bytes, at which any standby is attached. A standby that replays quickly may lag more.
-    public static final long LAG_MAX = 16 << 20;
+    public static final long LAG_MAX = ReplayTime.LAG_MAX;
 
     private final int backend;
     private final Means means;
