@@ -12,6 +12,8 @@
   <description>Whole clusters of watchdog cores over the real codecs, in virtual time, from one seed.</description>
 
   <properties>
+    <!-- These tests are deterministic, so a failure is never repeated. -->
+    <test.repeats>0</test.repeats>
     <!-- Its tests compute: one machine, optimised once, runs two classes at a time (junit-platform.properties). -->
     <test.compilers>4</test.compilers>
     <test.skip>${test.skip.virtualTime}</test.skip>

@@ -12,6 +12,8 @@
   <description>The deterministic brain of one watchdog node: events in, effects out.</description>
 
   <properties>
+    <!-- These tests are deterministic, so a failure is never repeated. -->
+    <test.repeats>0</test.repeats>
     <module.descriptor.phase>package</module.descriptor.phase>
     <test.skip>${test.skip.virtualTime}</test.skip>
   </properties>

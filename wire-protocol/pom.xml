@@ -12,6 +12,8 @@
   <description>Bytes to messages and back: peer TCP, heartbeat UDP and IPC frames, authentication, JSON.</description>
 
   <properties>
+    <!-- These tests are deterministic, so a failure is never repeated. -->
+    <test.repeats>0</test.repeats>
     <module.descriptor.phase>package</module.descriptor.phase>
     <!-- A normal build only runs the fuzz targets over their seeds; Jazzer's instrumentation would
          slow down all tests for that. -->

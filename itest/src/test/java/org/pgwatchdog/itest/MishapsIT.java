@@ -24,6 +24,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.pgwatchdog.itest.net.Await;
 import org.pgwatchdog.itest.net.Command;
 import org.pgwatchdog.itest.net.LocalHttp;
+import org.pgwatchdog.itest.net.Safety;
 
 /// Mishaps of docs/failover/failures.md that leave the data intact, and must not keep clients from the README's cluster.
 @RequiresSystemd
@@ -187,6 +188,7 @@ class MishapsIT {
         cluster.sh(HOST, "mv " + unit + " /tmp/unit; ipcrm --all=sem");
         // This release of Pgpool-II continues without its locks, so the hang has to be arranged.
         awaitLogin();
+        assertThat(cluster.network().holders()).as(Safety.ONE_HOLDER).hasSizeLessThan(2);
         assertThat(cluster.network().holders()).containsExactly(HOST);
         cluster.sh(
                 HOST,

@@ -65,7 +65,9 @@ final class Outcomes {
                             Optional.of(cluster.client().tryWrite())
                                     .filter(Command::succeeded)
                                     .map(_ -> "a write has succeeded"));
-            assertThat(cluster.primaries()).as("primaries").isEmpty();
+            assertThat(cluster.primaries())
+                    .as("%s; none was expected", Safety.ONE_PRIMARY)
+                    .isEmpty();
         };
     }
 

@@ -23,6 +23,7 @@ import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.pgwatchdog.itest.net.Await;
 import org.pgwatchdog.itest.net.Command;
+import org.pgwatchdog.itest.net.Safety;
 
 /// `docs/connect/clients.md` on the README's cluster: what the clients of Pgpool-II see.
 @RequiresSystemd
@@ -227,6 +228,7 @@ class PrimaryOnlyIT {
             cluster.awaitSuccessorOf(old);
             int primary = cluster.primary();
             cluster.awaitCluster(primary);
+            assertThat(cluster.network().holders()).as(Safety.ONE_HOLDER).hasSizeLessThan(2);
             assertThat(cluster.network().holders()).as(cluster::logs).containsExactly(primary);
             assertThat(cluster.status()).doesNotContain("not on the primary's host");
             assertThat(ask(session, "SHOW transaction_read_only")).isEqualTo("off");
