@@ -335,10 +335,13 @@ final class Failover {
 
     private void promote(int backend) {
         Report successor = WalEnd.replayable(Objects.requireNonNull(reports.get(backend)));
+        // A forced failover may be unable to read the record, and must still not reuse its
+        // timeline.
+        FullRecord latest = record.base().isUnknown() ? databases.records().known() : record;
         long highest =
                 Math.max(
                                 databases.highestTimelineBesides(backend),
-                                record.highestTimelineBesides(backend))
+                                latest.highestTimelineBesides(backend))
                         + (databases.isRemote(record.base().primary())
                                 ? TIMELINES_OF_LOST_SITE
                                 : 0);

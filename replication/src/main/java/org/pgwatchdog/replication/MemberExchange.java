@@ -131,7 +131,7 @@ final class MemberExchange {
     private void compareWithExpelled(Members own, Members other) {
         if (own.conflictsWith(other)) {
             learn(other);
-        } else if (other.isStored()
+        } else if (!other.all().isEmpty()
                 && !other.recoveries().equals(own.recoveries())
                 && other.ids(_ -> true).stream().noneMatch(own::has)) {
             warn(
