@@ -524,11 +524,20 @@ final class Checker {
             long end =
                     survivors.stream()
                             .filter(one -> current.isOrFollows(one.branch))
-                            .mapToLong(one -> one.end)
+                            .mapToLong(this::endOfCurrentWal)
                             .max()
                             .orElse(0);
             branches.forEach(branch -> branch.waiveBeyond(current.positionOf(end)));
         }
+    }
+
+    /// A server on an earlier timeline can have records beyond the switch point, which are no commits of the cluster.
+    private long endOfCurrentWal(SimPostgres server) {
+        long end = server.end;
+        while (end > 0 && !server.has(current, end)) {
+            end--;
+        }
+        return end;
     }
 
     /// The latest version that has taken effect.

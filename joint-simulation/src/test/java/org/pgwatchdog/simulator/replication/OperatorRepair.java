@@ -1,7 +1,9 @@
 package org.pgwatchdog.simulator.replication;
 
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.IntStream;
 import org.pgwatchdog.replication.membership.Members;
 
 /// The end of an [OperatorRun], when all hosts run and the network is whole. Two clusters must be reported, and an operator who does only
@@ -113,16 +115,19 @@ record OperatorRepair(MemberRun members) {
                 running.stream()
                         .filter(host ->
                                 host.members.conflictsWith(chosen)
-                                        || (host.members.isStored()
-                                                && chosen.isStored()
-                                                && host.members.ids(_ -> true).stream()
-                                                        .noneMatch(chosen::has)))
+                                        || Collections.disjoint(idsOf(host.members), idsOf(chosen)))
                         .toList();
         for (SimHost host : others) {
             world().log("OPERATOR stops host " + host.id);
             MemberRun.retire(world(), world().databases.get(host.id));
         }
         return !others.isEmpty();
+    }
+
+    private List<Integer> idsOf(Members known) {
+        return known.isStored()
+                ? known.ids(_ -> true)
+                : IntStream.range(0, world().founders).boxed().toList();
     }
 
     /// The quorum is forced only if no other advice has helped, and no host has a leader.
