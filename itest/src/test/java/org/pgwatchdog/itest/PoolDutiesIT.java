@@ -119,10 +119,11 @@ class PoolDutiesIT {
     @Order(3)
     void aReloadMakesTheLeaderFollowThePrimary() {
         lead(2);
+        // A restart for the query cache must not coincide with the later steps.
         for (int host : HOSTS) {
             cluster.sh(
                     host,
-                    "sed -i 1d /etc/pgpool2/pool_hba.conf; printf '%s\\n' 'wd_log_level = info' 'leader_follows_primary = on' >>"
+                    "sed -i 1d /etc/pgpool2/pool_hba.conf; printf '%s\\n' 'wd_log_level = info' 'leader_follows_primary = on' 'clear_memqcache_on_escalation = off' >>"
                             + OWN_FILE);
         }
 
@@ -149,6 +150,7 @@ class PoolDutiesIT {
     @Test
     @Order(5)
     void aStopForTheClusterEndsEveryPool() {
+        HOSTS.forEach(host -> cluster.awaitOutput(host, query(host, "SELECT 1"), "1\n"));
         HOSTS.forEach(host -> cluster.machine(host).expectDaemonExit());
 
         pcp(0, "pcp_stop_pgpool -m fast --scope=cluster");

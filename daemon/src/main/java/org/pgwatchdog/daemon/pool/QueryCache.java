@@ -59,10 +59,12 @@ public final class QueryCache {
     /// Whether this node is a standby that is allowed to restart Pgpool-II.
     private volatile boolean mayEmpty;
 
-    private volatile boolean hasTriedRestart;
+    /// Whether this node has had the virtual IP, and has neither tried to empty the cache nor begun another takeover since.
+    private volatile boolean isDue;
 
-    // Only the running review uses this.
+    // Only the running review uses these.
     private long stored;
+    private boolean hasTriedRestart;
 
     public QueryCache(Supplier<WatchdogSettings> settings, RunOptions options, NoticeLog notices) {
         this.settings = settings;
@@ -75,11 +77,13 @@ public final class QueryCache {
                         .resolve("pgwatchdog-query-cache-" + now.cluster().localAddress().wdPort());
         this.stored = read(file);
         this.usedBy = stored;
+        this.isDue = stored != NONE;
     }
 
     /// Empties the cache once more if that is quick, because clients may have connected to this host directly. Warns if it may be stale.
     public void beforeTakeover() {
         standsBy = false;
+        isDue = false;
         if (!settings.get().clearsQueryCache()) {
             return;
         }
@@ -108,6 +112,9 @@ public final class QueryCache {
                 isSettled
                         && !cluster.escalated()
                         && cluster.localNode().state() == WatchdogState.STANDBY;
+        if (cluster.escalated()) {
+            isDue = true;
+        }
         if (settings.get().clearsQueryCache()) {
             boolean _ = Task.tryRun("query-cache", 1, () -> review(serves, mayRestart));
         }
@@ -115,7 +122,7 @@ public final class QueryCache {
 
     /// Keeps the virtual IP from returning before the cache has been emptied, because a leader's Pgpool-II is not restarted. Returns at once.
     public List<HostFinding> findings() {
-        return mayEmpty && usedBy != NONE && !hasTriedRestart && settings.get().clearsQueryCache()
+        return mayEmpty && isDue && usedBy != NONE && settings.get().clearsQueryCache()
                 ? List.of(
                         FindingKind.POOL_CANNOT_SERVE.onHost(
                                 "node "
@@ -134,6 +141,7 @@ public final class QueryCache {
             usedBy = NONE; // Another process has an empty cache.
         } else if (standsBy && pid != NONE && pid == usedBy && !hasTriedRestart) {
             boolean isEmpty = empty(mayRestart);
+            isDue = false;
             // A takeover may have begun meanwhile.
             if (isEmpty && standsBy) {
                 usedBy = NONE;
