@@ -8,6 +8,7 @@ import java.util.concurrent.Future;
 import java.util.stream.Collectors;
 import org.pgwatchdog.database.DataDirectory;
 import org.pgwatchdog.database.DivergedWal;
+import org.pgwatchdog.database.LocalServer;
 import org.pgwatchdog.database.StoredWal;
 import org.pgwatchdog.database.Upstream;
 import org.pgwatchdog.database.WalPosition;
@@ -99,6 +100,10 @@ record Rebuild(
                     wasRunning && server.data().role() == DataDirectory.Role.STANDBY);
             database.repair(() -> {
                 Optional<Path> old = work.run();
+                Optional<LocalServer> local = database.installed();
+                if (local.isPresent()) {
+                    new MissingFilesMark(local.get().data().path()).remove();
+                }
                 actions.tell(
                         false,
                         "has been rebuilt" + (old.isPresent() ? describeOldFiles(old.get()) : ""));

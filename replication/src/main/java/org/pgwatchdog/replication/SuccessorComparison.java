@@ -80,7 +80,7 @@ record SuccessorComparison(
             }
             found.addAll(needs.missingSoftware(owner, pair.settings(Map.of())));
             found.addAll(needs.unusableDirectories(data, theirs.version()));
-            new TablespaceFiles(plan, plan.member(backend), data)
+            new TablespaceFiles(plan, plan.member(backend), data, remote)
                     .check(needs.databases())
                     .ifPresent(found::add);
             // Each report of a server has the parameters on which replication depends, so the

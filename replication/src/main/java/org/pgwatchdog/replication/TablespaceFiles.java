@@ -11,6 +11,7 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.pgwatchdog.command.time.TimeLimit;
 import org.pgwatchdog.replication.fitness.FindingKind;
+import org.pgwatchdog.replication.parameters.ServerProfile.Source;
 import org.pgwatchdog.replication.rules.HostFinding;
 import org.pgwatchdog.replication.sql.Sql;
 import org.pgwatchdog.session.SessionException;
@@ -19,7 +20,9 @@ import org.pgwatchdog.session.SessionException;
 /// and the changed files anew, so the check looks for the files that the standby's own catalogs name. Blocks, with a limit.
 ///
 /// @param data the data directory of `own`, which is on this host
-record TablespaceFiles(ReplicationPlan plan, ReplicationPlan.Member own, Path data) {
+/// @param primary what it lacks too does not count, because no base backup would bring it
+record TablespaceFiles(
+        ReplicationPlan plan, ReplicationPlan.Member own, Path data, Source primary) {
     /// After this time, no further database is examined.
     private static final Duration LIMIT = Duration.ofSeconds(3);
 
@@ -42,9 +45,7 @@ record TablespaceFiles(ReplicationPlan plan, ReplicationPlan.Member own, Path da
         Optional<String> missing = mark.read();
         if (missing.isEmpty()) {
             missing = find(databases);
-            if (missing.isPresent()) {
-                mark.set(missing.get());
-            }
+            missing.ifPresent(mark::set);
         }
         int backend = own.backend();
         return missing.map(file ->
@@ -69,13 +70,29 @@ record TablespaceFiles(ReplicationPlan plan, ReplicationPlan.Member own, Path da
         return firstMissing(
                         ReplicationPlan.DATABASE,
                         DATABASES,
-                        row -> !hasDirectory(row.getFirst(), row.getLast()))
+                        row ->
+                                !hasDirectory(row.getFirst(), row.getLast())
+                                        && primaryHasDirectory(row.getFirst(), row.getLast()))
                 .map(row -> "the database with OID " + row.getLast())
                 .or(() ->
                         databases.stream()
                                 .takeWhile(_ -> !time.spent())
                                 .flatMap(name -> missingIn(name).stream())
                                 .findFirst());
+    }
+
+    private boolean primaryHasDirectory(String tablespace, String database) {
+        return primaryHas(
+                "SELECT 1, 1 FROM pg_ls_dir(%1$s, true, false) version WHERE (pg_stat_file(concat_ws('/', %1$s, version, %2$s, 'PG_VERSION'), true)).size IS NOT NULL"
+                        .formatted(Sql.literal("pg_tblspc/" + tablespace), Sql.literal(database)));
+    }
+
+    private boolean primaryHas(String query) {
+        try {
+            return !primary.ask(query).isEmpty();
+        } catch (IOException _) {
+            return true;
+        }
     }
 
     private boolean hasDirectory(String tablespace, String database) {
@@ -88,7 +105,14 @@ record TablespaceFiles(ReplicationPlan plan, ReplicationPlan.Member own, Path da
     }
 
     private Optional<String> missingIn(String database) {
-        return firstMissing(database, FILES, row -> Files.notExists(data.resolve(row.getFirst())))
+        return firstMissing(
+                        database,
+                        FILES,
+                        row ->
+                                Files.notExists(data.resolve(row.getFirst()))
+                                        && primaryHas(
+                                                "SELECT 1, 1 WHERE (pg_stat_file(%s, true)).size IS NOT NULL"
+                                                        .formatted(Sql.literal(row.getFirst()))))
                 .map(row -> "the file " + row.getFirst() + " of the database " + database);
     }
 

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.net.InetAddress;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Tag;
@@ -122,6 +123,31 @@ final class ServerReadinessTest {
                                                         one.backend(),
                                                         one.trouble()))
                                 .anyMatch(text -> text.matches(finding + ".*")));
+    }
+
+    @Test
+    void aMemberWhoseNameDoesNotResolveHidesNoPrerequisite() throws Exception {
+        try (Trio trio = new Trio()) {
+            ReplicationPlan plan = trio.plan();
+            List<ReplicationPlan.Member> members = new ArrayList<>(plan.members());
+            members.add(new ReplicationPlan.Member(3, "[no:address]", 5432, "db3"));
+            var larger =
+                    new ReplicationPlan(
+                            members,
+                            plan.user(),
+                            plan.password(),
+                            plan.options(),
+                            plan.slotLimit(),
+                            plan.autoCopy(),
+                            plan.slotPolicy());
+
+            assertThat(new Prerequisites(larger, 0, trio.server(0)).lacks(false))
+                    .filteredOn(lack -> lack.place() == Prerequisites.Place.ACCESS)
+                    .isEqualTo(
+                            trio.prerequisites(0).lacks(false).stream()
+                                    .filter(lack -> lack.place() == Prerequisites.Place.ACCESS)
+                                    .toList());
+        }
     }
 
     @Test

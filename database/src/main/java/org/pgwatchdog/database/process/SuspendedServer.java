@@ -94,11 +94,7 @@ public final class SuspendedServer {
     }
 
     private static char state(long pid) {
-        try {
-            byte[] stat = Files.readAllBytes(ProcessStat.file(pid, "stat"));
-            return ProcessStat.state(stat, stat.length);
-        } catch (IOException _) {
-            return 'Z';
-        }
+        char state = ProcessStat.state(pid);
+        return state == 0 ? 'Z' : state;
     }
 }

@@ -55,7 +55,7 @@ public final class ReplayTime {
         return replayed > 0 && primary.position().offset() - replayed <= negligibleLag(standby);
     }
 
-    /// Returns the lag in bytes that is normal for a standby: [Upkeep#LAG_MAX], or what it replays in a second if that is more.
+    /// Returns the lag in bytes that is normal for a standby: [#LAG_MAX], or what it replays in a second if that is more.
     public static long negligibleLag(Report standby) {
         return Math.max(LAG_MAX, replayOf(standby).bytesPerSecond());
     }
