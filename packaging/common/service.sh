@@ -59,9 +59,9 @@ say_how_to_start() {
     echo "  pgwatchdog setup --edit-pgpool    # then run the command that it prints; --dry-run only shows the changes"
 }
 
-# After a removal: PostgreSQL starts as it did before "pgwatchdog setup" (primary_fencing).
+# After a removal: PostgreSQL and Pgpool-II start without waiting for pgwatchdog, as they did before "pgwatchdog setup".
 free_postgresql() {
-    for file in /etc/systemd/system/postgres*.service.d/pgwatchdog.conf; do
+    for file in /etc/systemd/system/postgres*.service.d/pgwatchdog.conf /etc/systemd/system/*pgpool*.service.d/20-pgwatchdog-status.conf; do
         [ -f "$file" ] || continue
         rm -f "$file"
         rmdir "${file%/*}" 2>/dev/null || :

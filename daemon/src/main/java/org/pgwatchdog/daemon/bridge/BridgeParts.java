@@ -147,7 +147,10 @@ final class BridgeParts {
                                         List.of(
                                                 bridge.pcpPassfile().orElse(secrets.pcpPassfile()),
                                                 all.usualPcpConf()))
-                                .afterLeavingStatus(PoolStatusMark.of(System.getenv())::set))
+                                .afterLeavingStatus(
+                                        PoolStatusMark.of(System.getenv())
+                                                .filter(_ -> !bridge.primaryFencing())
+                                                .map(mark -> mark::set)))
                 .<PoolAccess>map(
                         pool -> all.replication().managed() ? pool.withLimitedStartup() : pool)
                 .orElseGet(NoPool::new);

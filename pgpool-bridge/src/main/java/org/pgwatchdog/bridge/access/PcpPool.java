@@ -36,7 +36,7 @@ public final class PcpPool implements PoolAccess {
     private Optional<StartupSearch> startup = Optional.empty();
     private ClientHold hold = ClientHold.none();
     private List<Path> loginFiles = List.of();
-    private Runnable statusLeft = () -> {};
+    private Optional<Runnable> statusLeft = Optional.empty();
     private volatile PcpNode.Layout layout = PcpNode.Layout.V4_3;
     private volatile String seen = "";
     private volatile boolean hadChanges;
@@ -187,16 +187,16 @@ public final class PcpPool implements PoolAccess {
         return this;
     }
 
-    /// Sets what is done each time that [#leaveStatus] has ended. Call this before the first use.
-    public PcpPool afterLeavingStatus(Runnable action) {
+    /// Sets what is done each time that [#leaveStatus] has ended; empty unless Pgpool-II waits for that. Call this before the first use.
+    public PcpPool afterLeavingStatus(Optional<Runnable> action) {
         statusLeft = action;
         return this;
     }
 
     @Override
     public void leaveStatus(BackendStatuses statuses) {
-        traces.leaveStatus(statuses);
-        statusLeft.run();
+        traces.leaveStatus(statuses, statusLeft.isPresent());
+        statusLeft.ifPresent(Runnable::run);
     }
 
     @Override

@@ -73,8 +73,10 @@ public record PoolTraces(Path pidFile, Path statusFile) {
     /// Writes the status with which a pgpool that does not run will start (native `read_status_file`). Otherwise it would
     /// serve its first clients with the backends that it had when it stopped. A missing file means that all are attached.
     /// One in the binary form of old releases is not changed.
-    void leaveStatus(BackendStatuses statuses) {
-        if (incarnation().isPresent()) {
+    ///
+    /// @param creates whether a missing file is created. That is only right if it is the one that Pgpool-II will use
+    void leaveStatus(BackendStatuses statuses, boolean creates) {
+        if (incarnation().isPresent() || !(creates || Files.exists(statusFile))) {
             return;
         }
         try {
@@ -109,7 +111,10 @@ public record PoolTraces(Path pidFile, Path statusFile) {
             }
 
         } catch (IOException e) {
-            LOG.debug("Pgpool-II's status file cannot be changed", e);
+            LOG.warn(
+                    "could not write the backend status for the next start of Pgpool-II: file={} error={}",
+                    statusFile,
+                    e.toString());
         }
     }
 

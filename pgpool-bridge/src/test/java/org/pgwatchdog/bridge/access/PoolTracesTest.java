@@ -56,18 +56,21 @@ class PoolTracesTest {
     }
 
     @Test
-    void aMissingFileIsCreatedOnlyIfABackendIsDetached() {
+    void aMissingFileIsCreatedOnlyOnRequestAndIfABackendIsDetached() {
         var traces = new PoolTraces(pidFile, statusFile);
-        traces.leaveStatus(new BackendStatuses(List.of(BackendState.UP, BackendState.UP), 0));
+        traces.leaveStatus(new BackendStatuses(List.of(BackendState.UP, BackendState.UP), 0), true);
         assertThat(statusFile).doesNotExist();
 
-        traces.leaveStatus(CLUSTER);
+        traces.leaveStatus(CLUSTER, false);
+        assertThat(statusFile).doesNotExist();
+
+        traces.leaveStatus(CLUSTER, true);
         assertThat(statusFile).hasContent("up\nup\ndown\n");
     }
 
     private String after(String before) throws IOException {
         Files.writeString(statusFile, before);
-        new PoolTraces(pidFile, statusFile).leaveStatus(CLUSTER);
+        new PoolTraces(pidFile, statusFile).leaveStatus(CLUSTER, false);
         return Files.readString(statusFile);
     }
 }

@@ -22,13 +22,13 @@ record PoolStart(Path root, String unit) implements SetupPlan.Action {
             After=network-online.target pgwatchdog-guard.socket
             [Service]
             ExecStartPre=-+/bin/sh -c 'mark=/run/pgwatchdog/pool-status; [ ! -e $$mark ] || exit 0; sleep 0.2; \\
-                    if systemctl list-jobs --no-legend pgwatchdog.service | grep -q " start "; then \\
+                    if timeout 2 systemctl list-jobs --no-legend pgwatchdog.service | grep -q " start "; then \\
                         timeout 20 systemctl start --job-mode=ignore-dependencies pgwatchdog.service; fi; \\
-                    for tenth in $$(seq 80); do [ -d /run/pgwatchdog ] && [ ! -e $$mark ] || exit 0; sleep 0.1; done; \\
+                    end=$$(($$(date +%%s) + 8)); while [ $$(date +%%s) -lt $$end ]; do [ -d /run/pgwatchdog ] && [ ! -e $$mark ] || exit 0; sleep 0.1; done; \\
                     echo "pgwatchdog has no backend status of the cluster, so Pgpool-II starts with its own"; mkdir $$mark'
             """;
 
-    private Path path() {
+    Path path() {
         return root.resolve("etc/systemd/system/" + unit + ".service.d/20-pgwatchdog-status.conf");
     }
 

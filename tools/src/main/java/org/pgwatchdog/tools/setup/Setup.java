@@ -847,17 +847,20 @@ public final class Setup {
     }
 
     private void awaitStatusAtPoolStart(WatchdogSettings settings) throws IOException {
-        if (host.startsServices()
-                && host.services().contains(poolUnit())
-                && !settings.bridge().primaryFencing()
+        if (!host.startsServices() || !host.services().contains(poolUnit())) {
+            return;
+        }
+        PoolStart start = new PoolStart(request.root(), poolUnit());
+        if (!settings.bridge().primaryFencing()
                 && settings.bridge().mode() != BridgeSettings.Mode.OFF) {
-            PoolStart start = new PoolStart(request.root(), poolUnit());
-            boolean isWritten = start.file().isDone();
             report.add(start.report());
-            if (request.editsPool()) {
+            if (request.editsPool() && !start.file().isDone()) {
                 files.add(start.file());
-                poolStart = Optional.of(start).filter(_ -> !isWritten);
+                poolStart = Optional.of(start);
             }
+        } else if (Files.exists(start.path())) {
+            report.add(start.path() + ": to be removed, because Pgpool-II need not wait any more");
+            obsolete = Stream.concat(obsolete.stream(), Stream.of(start.path())).toList();
         }
     }
 
