@@ -298,7 +298,14 @@ final class PoolReconciler {
     /// the first client. Any other would send its first clients to a former primary.
     private void leaveStatus() {
         Optional<BackendStatuses> wanted =
-                state.isPrimaryOnly() ? primaryOnly.statusForStart() : state.backends().statuses();
+                state.isPrimaryOnly()
+                        ? primaryOnly.statusForStart()
+                        : state.backends()
+                                .statuses()
+                                .filter(_ ->
+                                        state.settings().poolReplicates()
+                                                || last == null
+                                                || !reachable);
         BackendStatuses now = wanted.orElse(null);
         if (failedLooks > 0 && now != null && !now.equals(left)) {
             left = now;

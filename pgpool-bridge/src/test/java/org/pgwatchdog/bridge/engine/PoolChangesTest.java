@@ -111,6 +111,17 @@ final class PoolChangesTest {
     }
 
     @Test
+    void aPoolWithAPrimaryIsLeftTheStatusOnceItCountsAsStopped() {
+        run.seen("aaa", 0);
+        run.forget();
+        for (int look = 0; look < EngineLimits.FAILED_LOOKS_MAX; look++) {
+            run.send(new BridgeEvent.PoolLost("nobody listens"));
+        }
+
+        assertThat(run.actions()).filteredOn(BridgeAction.LeaveStatus.class::isInstance).hasSize(1);
+    }
+
+    @Test
     void livingBackendThatAnOldPoolMayHaveGivenUpIsAttachedAgain() {
         run.send(new BridgeEvent.PoolMayGiveUp(0));
         run.seen("daa", 0);
