@@ -44,7 +44,7 @@ record MissingFilesMark(Path data) {
 
     /// Call this after a rebuild, because the restore of a backup can leave `PG_VERSION` as it is.
     void remove() throws IOException {
-        Files.deleteIfExists(data.resolve(NAME));
+        boolean _ = DurableFiles.delete(data.resolve(NAME));
     }
 
     private String copy() throws IOException {

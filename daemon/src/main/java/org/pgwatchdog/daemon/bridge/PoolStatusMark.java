@@ -1,10 +1,10 @@
 package org.pgwatchdog.daemon.bridge;
 
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
+import org.pgwatchdog.command.files.DurableFiles;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -23,7 +23,7 @@ record PoolStatusMark(Path directory) {
 
     void set() {
         try {
-            Files.createDirectories(directory);
+            DurableFiles.createDirectories(directory);
         } catch (IOException e) {
             LOG.warn("cannot create a directory: directory={} error={}", directory, e.toString());
         }
