@@ -8,6 +8,7 @@ import java.lang.classfile.ClassModel;
 import java.lang.classfile.MethodModel;
 import java.lang.classfile.Opcode;
 import java.lang.classfile.constantpool.MethodRefEntry;
+import java.lang.classfile.constantpool.StringEntry;
 import java.lang.classfile.instruction.ConstantInstruction;
 import java.lang.classfile.instruction.FieldInstruction;
 import java.lang.reflect.RecordComponent;
@@ -22,16 +23,26 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.pgwatchdog.bridge.conf.WatchdogSettings;
+import org.pgwatchdog.wire.peer.PoolConfigKeys;
 
 /// A parameter must not be parsed and then forgotten. The test reads the compiled product, in which a value goes from its parameter into a
 /// component of [WatchdogSettings], and from there to its user. `ParametersTest` checks that each other name of Pgpool-II's samples is
 /// declared as ignored.
 final class ParameterUseTest {
     private static final Pattern IN_SAMPLE =
-            Pattern.compile("(?m)^#([a-z_0-9]*[a-z_])[0-9]* = .*\\n((?: +#.*\\n)+)");
+            Pattern.compile("(?m)^#([a-z_0-9]+) = .*\\n((?: +#.*\\n)+)");
 
     /// The words by which the sample says that pgwatchdog itself does not act on a value.
     private static final Pattern IGNORED = Pattern.compile("pgwatchdog (ignores|only reports)");
+
+    /// Stands for an operand in the recipe of a string concatenation, such as the index of a parameter.
+    private static final String CONCATENATED = "\1";
+
+    /// Released components for two parameters that only Pgpool-II acts on. `setup` and `doctor` read the first one from its file.
+    private static final Set<String> ONLY_FOR_PGPOOL =
+            Set.of(
+                    "org/pgwatchdog/bridge/conf/BridgeSettings$Failover.onBackendShutdown",
+                    "org/pgwatchdog/bridge/conf/BridgeSettings$ReplicationCheck.delayThreshold");
 
     /// The methods that are called and the fields that are read, as `owner.name`.
     private static final Set<String> READ = new HashSet<>();
@@ -65,6 +76,9 @@ final class ParameterUseTest {
                 .forEach(entry -> {
                     if (entry instanceof MethodRefEntry call) {
                         READ.add(call.owner().asInternalName() + "." + call.name());
+                    } else if (entry instanceof StringEntry text
+                            && text.stringValue().endsWith(CONCATENATED)) {
+                        TEXTS.add(text.stringValue().replace(CONCATENATED, ""));
                     }
                 });
         boolean isEnum =
@@ -86,6 +100,7 @@ final class ParameterUseTest {
         }
     }
 
+    /// The values of [PoolConfigKeys#SCALARS] are sent to the leader.
     @Test
     void eachParameterIsReadOrDocumentedAsIgnored() throws IOException {
         assertThat(
@@ -100,7 +115,9 @@ final class ParameterUseTest {
                                                 .find())
                                 .map(one -> one.group(1)))
                 .hasSizeGreaterThan(100)
-                .filteredOn(name -> !TEXTS.contains(name))
+                .filteredOn(name ->
+                        !TEXTS.contains(name) && !TEXTS.contains(name.replaceFirst("[0-9]+$", "")))
+                .filteredOn(name -> !PoolConfigKeys.SCALARS.contains(name))
                 .isEmpty();
     }
 
@@ -112,7 +129,7 @@ final class ParameterUseTest {
         assertThat(components)
                 .hasSizeGreaterThan(100)
                 .filteredOn(name -> !READ.contains(name))
-                .isEmpty();
+                .containsExactlyInAnyOrderElementsOf(ONLY_FOR_PGPOOL);
     }
 
     private static void addComponents(Class<?> type, Set<String> components) {
