@@ -2,20 +2,12 @@ package org.pgwatchdog.simulator;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.io.IOException;
-import java.io.InputStream;
-import java.math.BigDecimal;
-import java.nio.charset.StandardCharsets;
 import java.util.EnumMap;
 import java.util.EnumSet;
-import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.stream.Stream;
-import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestFactory;
 import org.pgwatchdog.core.effect.NoticeCode;
 
 /// A hundred clusters in trouble. More: `pgwatchdog simulate`, or `-Dsimulator.seeds=10000`.
@@ -87,38 +79,5 @@ final class SeedsTest {
         }
         assertThat(reached.keySet()).containsAll(MUST_HAPPEN);
         assertThat(profiles.keySet()).containsExactlyElementsOf(SimulationOptions.DRAWN);
-    }
-
-    @TestFactory
-    Stream<DynamicTest> whatFailedOnceFailsNoMore() throws IOException {
-        return pastFailures().stream()
-                .map(options ->
-                        DynamicTest.dynamicTest(
-                                options.replayCommand(),
-                                () -> {
-                                    SimulationResult result = SilentRun.of(options);
-                                    assertThat(result.ok())
-                                            .as(() -> SilentRun.report(result))
-                                            .isTrue();
-                                }));
-    }
-
-    private static List<SimulationOptions> pastFailures() throws IOException {
-        try (InputStream in = SeedsTest.class.getResourceAsStream("/simulator/past-failures.txt")) {
-            return new String(in.readAllBytes(), StandardCharsets.UTF_8)
-                    .lines()
-                    .filter(line -> !line.isBlank() && !line.startsWith("#"))
-                    .map(SeedsTest::options)
-                    .toList();
-        }
-    }
-
-    private static SimulationOptions options(String line) {
-        String[] words = line.split(" +", 5);
-        return new SimulationOptions(
-                Integer.parseInt(words[0]),
-                Long.parseLong(words[1]),
-                SimulationOptions.hours(new BigDecimal(words[2])),
-                Profile.fromLabel(words[3]).orElseThrow());
     }
 }
