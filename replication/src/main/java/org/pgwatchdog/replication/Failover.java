@@ -21,6 +21,7 @@ import org.pgwatchdog.replication.epoch.Epoch;
 import org.pgwatchdog.replication.epoch.FullRecord;
 import org.pgwatchdog.replication.epoch.Terms;
 import org.pgwatchdog.replication.order.Request;
+import org.pgwatchdog.replication.report.Circumstances;
 import org.pgwatchdog.replication.report.Outage;
 import org.pgwatchdog.replication.report.ReplayTime;
 import org.pgwatchdog.replication.report.WalEnd;
@@ -60,6 +61,7 @@ final class Failover {
     private final Map<Integer, String> names;
     private final long generation;
     private final boolean mayAttach;
+    private final boolean unfenced;
     private final PromotionLog log;
     private final List<String> notes = new ArrayList<>();
 
@@ -72,7 +74,10 @@ final class Failover {
     /// The epoch of that record or, if it has none, that of the last choice of this failover.
     private Epoch epoch = Epoch.NONE;
 
+    private Report lastPrimary;
+    private boolean maintenance;
     private boolean planned;
+    private boolean keepsWalOfVoters;
     private String obstacle = "";
     private final long begun = Scheduler.now();
     private Duration grace = Order.Kind.LOOK.limit();
@@ -100,14 +105,12 @@ final class Failover {
         this.succession = new Succession(names, wish, roster.limits());
         this.mayAttach = mayAttach;
         this.log = new PromotionLog(wish, cluster::recordEvent, cluster::recordPromotion);
-        if (!cluster.hasDaemon(wish.lost())) {
-            succession.unfenced();
-        }
+        this.unfenced = !cluster.hasDaemon(wish.lost());
+        this.lastPrimary = wish.lastPrimary();
         // A cluster record names each successor before its promotion.
         if (cluster.isResumingFailover() && roster.limits().synchronous() == SynchronousMode.OFF) {
             succession.resumed();
         }
-        succession.preferBesideLeader(databases::savesLeaderMove);
     }
 
     /// Shortens the wait for reports from the lost primary and from detached backends, because these servers have
@@ -117,9 +120,9 @@ final class Failover {
         return this;
     }
 
-    /// See [Succession#keepsWalOfVoters].
+    /// See [Circumstances#keepsWalOfVoters].
     void keepsWalOfVoters() {
-        succession.keepsWalOfVoters();
+        keepsWalOfVoters = true;
     }
 
     /// Makes this the continuation of the cluster's own failover, which has ended without a primary.
@@ -130,7 +133,7 @@ final class Failover {
     /// Makes this a switchover that an operator has requested, which must not lose any WAL.
     Failover planned() {
         planned = true;
-        succession.planned();
+
         log.planned();
         return this;
     }
@@ -156,7 +159,8 @@ final class Failover {
             }
             Duration elapsed = Polling.since(begun);
             ClusterView view = cluster.view();
-            Succession.Step step = succession.next(elapsed, view, reports.values());
+            Succession.Step step =
+                    succession.decide(elapsed, view, reports.values(), circumstances());
             if (step instanceof Succession.Step.Done(int primary)) {
                 try {
                     return done(primary);
@@ -463,9 +467,19 @@ final class Failover {
     private void use(FullRecord current, Epoch itsEpoch) {
         record = current;
         epoch = itsEpoch;
-        succession.recordIs(current.base());
-        succession.promotionsAre(current.promotions().with(itsEpoch));
-        succession.chooseOnlyAmong(current::admitsAsPrimary);
+    }
+
+    private Circumstances circumstances() {
+        return new Circumstances(
+                planned,
+                keepsWalOfVoters,
+                unfenced,
+                maintenance,
+                lastPrimary,
+                record.base(),
+                record.promotions().with(epoch),
+                record::admitsAsPrimary,
+                databases::savesLeaderMove);
     }
 
     private boolean heard(Reply reply) {
@@ -491,14 +505,14 @@ final class Failover {
             // A write can take effect although it has reported a failure.
             announce(current);
         }
-        succession.maintenanceIs(cluster.isInMaintenance());
+        maintenance = cluster.isInMaintenance();
         ClusterView view = cluster.view();
         names.keySet().stream().filter(cluster::isHostAlive).forEach(alive::add);
         // Only the lost primary's own host knows how much WAL that server has.
         boolean told = cluster.isHostAlive(wish.lost());
         reports =
                 databases.lookAtAll(id -> id == wish.lost() ? !told : !view.isAttached(id), grace);
-        succession.primaryWasLast(databases.lastPrimary());
+        lastPrimary = databases.lastPrimary();
         grace = grace.compareTo(Order.Kind.LOOK.limit()) < 0 ? grace.multipliedBy(4) : grace;
     }
 

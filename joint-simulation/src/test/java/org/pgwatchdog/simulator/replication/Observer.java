@@ -6,10 +6,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.BiConsumer;
-import java.util.function.IntPredicate;
 import org.pgwatchdog.replication.epoch.Epoch;
-import org.pgwatchdog.replication.epoch.Promotions;
-import org.pgwatchdog.replication.rules.ClusterRecord;
+import org.pgwatchdog.replication.report.Circumstances;
 import org.pgwatchdog.replication.rules.ClusterView;
 import org.pgwatchdog.replication.rules.FailoverLimits;
 import org.pgwatchdog.replication.rules.Report;
@@ -30,8 +28,6 @@ final class Observer {
         return List.of(
                 Hook.before("rules.Rehearsal.forecast", _ -> predicts = true),
                 Hook.after("rules.Rehearsal.forecast", _ -> predicts = false),
-                mirror("planned", (twin, _) -> twin.planned()),
-                mirror("unfenced", (twin, _) -> twin.unfenced()),
                 mirror("catchUpFailed", (twin, _) -> twin.catchUpFailed()),
                 mirror(
                         "continueAfter",
@@ -39,23 +35,7 @@ final class Observer {
                             Succession earlier = call.argument(Succession.class);
                             twin.continueAfter(unbounded.getOrDefault(earlier, earlier));
                         }),
-                mirror(
-                        "preferBesideLeader",
-                        (twin, call) -> twin.preferBesideLeader(call.argument(IntPredicate.class))),
-                mirror(
-                        "chooseOnlyAmong",
-                        (twin, call) -> twin.chooseOnlyAmong(call.argument(IntPredicate.class))),
-                mirror(
-                        "primaryWasLast",
-                        (twin, call) -> twin.primaryWasLast(call.argument(Report.class))),
-                mirror(
-                        "promotionsAre",
-                        (twin, call) -> twin.promotionsAre(call.argument(Promotions.class))),
-                mirror(
-                        "recordIs",
-                        (twin, call) ->
-                                twin.recordIs(withoutBound(call.argument(ClusterRecord.class)))),
-                mirror("next", Observer::failoverStep),
+                mirror("decide", Observer::failoverStep),
                 Hook.before(
                         "epoch.FullRecord.withEpochs",
                         call ->
@@ -90,22 +70,33 @@ final class Observer {
                 call.field("limits", FailoverLimits.class));
     }
 
-    private static ClusterRecord withoutBound(ClusterRecord record) {
-        return record.with(
-                new WalBound(record.bound().systemId(), WalBound.NONE.confirmed(), 0), Set.of());
+    private static Circumstances withoutBound(Circumstances real) {
+        var none = new WalBound(real.record().bound().systemId(), WalBound.NONE.confirmed(), 0);
+        return new Circumstances(
+                real.planned(),
+                real.keepsWalOfVoters(),
+                real.unfenced(),
+                real.maintenance(),
+                real.lastPrimary(),
+                real.record().with(none, Set.of()),
+                real.promotions(),
+                real.admitted(),
+                real.besideLeader());
     }
 
     private static void failoverStep(Succession twin, HookedCall call) {
         World world = call.daemon.world;
         var step = (Succession.Step) call.result;
+
         call.daemon.log("for " + call.field("wish", Succession.Wish.class).lost() + ": " + step);
         if (world.checker.expectsNoAlarm()) {
             world.checker.requireSameStep(
                     step,
-                    twin.next(
+                    twin.decide(
                             call.argument(Duration.class),
                             call.argument(ClusterView.class),
-                            call.reports()));
+                            call.reports(),
+                            withoutBound(call.argument(Circumstances.class))));
         }
         if (step instanceof Succession.Step.CutOff || step instanceof Succession.Step.Promote) {
             world.faults.failoverUnderWay();

@@ -11,7 +11,9 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import org.pgwatchdog.replication.epoch.Promotions;
 import org.pgwatchdog.replication.fitness.ReportFindings;
+import org.pgwatchdog.replication.report.Circumstances;
 import org.pgwatchdog.replication.report.ReplayTime;
 import org.pgwatchdog.replication.rules.Details.Flag;
 import org.pgwatchdog.replication.rules.Report.Activity;
@@ -32,6 +34,7 @@ public final class Rehearsal {
     private final ClusterView view;
     private final Report primary;
     private final Succession succession;
+    private final Circumstances circumstances;
     private final boolean mayCommitAlone;
     private final boolean isManaged;
     private final SortedMap<Integer, Report> reports = new TreeMap<>();
@@ -56,7 +59,17 @@ public final class Rehearsal {
                         names, new Succession.Wish(primary.backend(), -1, false, primary), limits);
         this.mayCommitAlone = record.isInUse() && limits.synchronous() == SynchronousMode.ON;
         this.isManaged = record.isInUse();
-        succession.recordIs(record);
+        this.circumstances =
+                new Circumstances(
+                        false,
+                        false,
+                        false,
+                        false,
+                        primary,
+                        record,
+                        Promotions.NONE,
+                        _ -> true,
+                        _ -> false);
         current.forEach(one -> reports.put(one.backend(), one));
         reports.put(primary.backend(), Report.unknown(primary.backend()));
     }
@@ -104,7 +117,7 @@ public final class Rehearsal {
         int successor = -1;
         String obstacle = "";
         for (int count = 0; count < STEPS_MAX && successor < 0 && obstacle.isEmpty(); count++) {
-            switch (succession.next(Succession.PATIENCE, view, reports.values())) {
+            switch (succession.decide(Succession.PATIENCE, view, reports.values(), circumstances)) {
                 case Step.Done(int backend) -> successor = backend;
                 case Step.Promote(int backend) -> successor = backend;
                 case Step.Attach(int backend) -> successor = backend;

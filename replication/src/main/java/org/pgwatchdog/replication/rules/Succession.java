@@ -16,6 +16,7 @@ import java.util.stream.Stream;
 import org.pgwatchdog.replication.advice.Obstacle;
 import org.pgwatchdog.replication.epoch.FullRecord;
 import org.pgwatchdog.replication.epoch.Promotions;
+import org.pgwatchdog.replication.report.Circumstances;
 import org.pgwatchdog.replication.report.Outage;
 import org.pgwatchdog.replication.report.ReplayTime;
 import org.pgwatchdog.replication.report.WalEnd;
@@ -164,11 +165,6 @@ public final class Succession {
         planned = true;
     }
 
-    /// Limits a forced failover to the loss that `force-quorum` announces, which is that of the hosts without a vote.
-    public void keepsWalOfVoters() {
-        keepsVoters = true;
-    }
-
     /// Records that the lost primary may still be running, because its host has no pgwatchdog that could fence it.
     public void unfenced() {
         unfenced = wish.lost() >= 0;
@@ -276,7 +272,23 @@ public final class Succession {
         return obstacle;
     }
 
-    /// Returns the next step.
+    /// Returns the next step in these circumstances, which replace whatever the setters have set. Only for pgwatchdog's own modules.
+    @SuppressWarnings("exports")
+    public Step decide(
+            Duration elapsed, ClusterView view, Collection<Report> reports, Circumstances now) {
+        planned = now.planned();
+        keepsVoters = now.keepsWalOfVoters();
+        unfenced = now.unfenced() && wish.lost() >= 0;
+        maintenanceIs(now.maintenance());
+        primaryWasLast(now.lastPrimary());
+        recordIs(now.record());
+        promotionsAre(now.promotions());
+        chooseOnlyAmong(now.admitted());
+        preferBesideLeader(now.besideLeader());
+        return next(elapsed, view, reports);
+    }
+
+    /// Returns the next step, in the circumstances that the setters have set.
     ///
     /// @param elapsed the time since the first call
     /// @param reports one report for each backend

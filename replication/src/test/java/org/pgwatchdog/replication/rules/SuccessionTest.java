@@ -20,6 +20,8 @@ import java.util.Set;
 import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 import org.pgwatchdog.replication.epoch.Epoch;
+import org.pgwatchdog.replication.epoch.Promotions;
+import org.pgwatchdog.replication.report.Circumstances;
 import org.pgwatchdog.replication.rules.Report.State;
 import org.pgwatchdog.replication.rules.Succession.Step;
 
@@ -127,13 +129,31 @@ final class SuccessionTest {
     @Test
     void aForcedQuorumGivesUpOnlyTheHostsThatItHasNotKept() {
         succession = wish(0, -1, true, NO_REPORT);
-        succession.chooseOnlyAmong(backend -> backend != 0);
-        succession.keepsWalOfVoters();
+        var keepsVoters =
+                new Circumstances(
+                        false,
+                        true,
+                        false,
+                        false,
+                        NO_REPORT,
+                        ClusterRecord.NONE,
+                        Promotions.NONE,
+                        backend -> backend != 0,
+                        _ -> false);
 
         assertWaits(
-                next(silent(0), cutOff(1, 1, 90), silent(2)),
+                succession.decide(
+                        elapsed,
+                        view,
+                        List.of(silent(0), cutOff(1, 1, 90), silent(2)),
+                        keepsVoters),
                 "backend 2 was kept, but does not answer");
-        assertThat(next(silent(0), cutOff(1, 1, 90), cutOff(2, 1, 95)))
+        assertThat(
+                        succession.decide(
+                                elapsed,
+                                view,
+                                List.of(silent(0), cutOff(1, 1, 90), cutOff(2, 1, 95)),
+                                keepsVoters))
                 .isEqualTo(new Step.Promote(2));
     }
 
