@@ -51,12 +51,16 @@ public final class CFunction {
         }
     }
 
-    /// The same with up to six arguments, for a caller that needs no `errno`.
-    long callIgnoringErrno(long... arguments) {
+    /// The same with up to six arguments.
+    public long callWith(MemorySegment state, long... arguments) {
         long[] all = Arrays.copyOf(arguments, 6);
+        return call(state, all[0], all[1], all[2], all[3], all[4], all[5]);
+    }
+
+    /// The same for a caller that needs no `errno`.
+    long callIgnoringErrno(long... arguments) {
         try (Arena arena = Arena.ofConfined()) {
-            MemorySegment state = arena.allocate(Linker.Option.captureStateLayout());
-            return call(state, all[0], all[1], all[2], all[3], all[4], all[5]);
+            return callWith(arena.allocate(Linker.Option.captureStateLayout()), arguments);
         }
     }
 

@@ -2,7 +2,6 @@ package org.pgwatchdog.replication;
 
 import java.io.IOException;
 import java.net.InetAddress;
-import java.net.UnknownHostException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -178,17 +177,11 @@ public record ClusterLogins(ReplicationPlan plan, List<String> checkRoles) {
 
     /// A connection to any loopback address comes from 127.0.0.1. A name that cannot be resolved is not checked.
     private static List<InetAddress> addressesOf(ReplicationPlan.Member member) {
-        try {
-            return member.host().startsWith("/")
-                    ? List.of()
-                    : Stream.of(InetAddress.getAllByName(member.host()))
-                            .flatMap(one ->
-                                    one.isLoopbackAddress()
-                                            ? Stream.of(one, InetAddress.getLoopbackAddress())
-                                            : Stream.of(one))
-                            .toList();
-        } catch (UnknownHostException _) {
-            return List.of();
-        }
+        return MemberAddresses.of(member.host()).stream()
+                .flatMap(one ->
+                        one.isLoopbackAddress()
+                                ? Stream.of(one, InetAddress.getLoopbackAddress())
+                                : Stream.of(one))
+                .toList();
     }
 }

@@ -2,7 +2,6 @@ package org.pgwatchdog.replication;
 
 import java.io.IOException;
 import java.net.InetAddress;
-import java.net.UnknownHostException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -331,15 +330,6 @@ public final class Prerequisites {
         return lacks;
     }
 
-    /// A host whose name has been withdrawn needs no rules, and must not keep those of the others from being checked.
-    private static List<InetAddress> addressesOf(String host) {
-        try {
-            return List.of(InetAddress.getAllByName(host));
-        } catch (UnknownHostException _) {
-            return List.of();
-        }
-    }
-
     private List<Lack> ofAccess(boolean everybody) throws IOException {
         ClusterLogins logins = new ClusterLogins(plan, List.of());
         ClusterLogins.Server facts = logins.server(this::ask);
@@ -357,7 +347,7 @@ public final class Prerequisites {
                         .filter(name -> !name.startsWith("/"))
                         .distinct()
                         .toList()) {
-            for (InetAddress resolved : addressesOf(host)) {
+            for (InetAddress resolved : MemberAddresses.of(host)) {
                 InetAddress address = OwnHostAlias.sourceOf(resolved);
                 String plain = address.getHostAddress().replaceAll("%.*", "");
                 String rest =

@@ -3,7 +3,6 @@ package org.pgwatchdog.replication;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.net.InetAddress;
-import java.net.UnknownHostException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -242,12 +241,8 @@ public record PrimaryComparison(Member primary, List<Difference> differences) {
     static Set<InetAddress> addresses(ReplicationPlan plan) {
         Set<InetAddress> addresses = new HashSet<>();
         for (Member member : plan.members()) {
-            try {
-                for (InetAddress address : InetAddress.getAllByName(member.host())) {
-                    addresses.addAll(OwnHostAlias.expand(address));
-                }
-            } catch (UnknownHostException _) {
-                // The rules for that host are then compared like any others.
+            for (InetAddress address : MemberAddresses.of(member.host())) {
+                addresses.addAll(OwnHostAlias.expand(address));
             }
         }
         return addresses;

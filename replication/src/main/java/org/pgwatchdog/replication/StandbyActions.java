@@ -341,7 +341,7 @@ final class StandbyActions {
                     || (view.inTouch() && view.primary() != primary)
                     || Thread.currentThread().isInterrupted()) {
                 throw StepFailure.of(
-                        "the repair has not begun, because the primary no longer answers");
+                        "the repair has not begun, because the primary no longer answers or has been replaced");
             }
         }
         Reply _ = reply.join().orThrow();

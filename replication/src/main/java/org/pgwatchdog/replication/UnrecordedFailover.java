@@ -4,8 +4,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
 import org.pgwatchdog.database.WalPosition;
+import org.pgwatchdog.replication.report.Strays;
 import org.pgwatchdog.replication.rules.Report;
-import org.pgwatchdog.replication.rules.Trouble;
 
 /// Detects a failover that fencing does not know of, in a cluster without a record. The nodes forget a failover when they restart,
 /// but the standbys that have followed its successor remain on that timeline.
@@ -17,7 +17,8 @@ record UnrecordedFailover(ClusterServers databases) {
     boolean hasReplaced(int primary) {
         List<Long> ended =
                 reportsBesides(primary)
-                        .filter(one -> !mayBeMistake(one, primary))
+                        .filter(one ->
+                                Strays.upstreamOf(one) != primary && !Strays.isKnownStray(one))
                         .flatMap(one -> one.details().history().stream())
                         .map(WalPosition::timeline)
                         .toList();
@@ -33,17 +34,5 @@ record UnrecordedFailover(ClusterServers databases) {
         List<Integer> others =
                 databases.names().keySet().stream().filter(id -> id != primary).toList();
         return databases.lookAt(others, REPORTS_MAX).stream();
-    }
-
-    /// A failover changes `primary_conninfo`, but a promotion by hand does not.
-    private static boolean mayBeMistake(Report server, int primary) {
-        int upstream =
-                server.is(Report.State.STANDBY)
-                        ? server.receiver().source()
-                        : server.details().upstream();
-        Trouble.Code code = server.trouble().code();
-        return upstream == primary
-                || code == Trouble.Code.SECOND_PRIMARY
-                || code == Trouble.Code.AHEAD_OF_PRIMARY;
     }
 }

@@ -2,6 +2,7 @@ package org.pgwatchdog.database.process;
 
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
 
@@ -33,30 +34,33 @@ public final class RefusedConnections {
 
     /// The children besides these and the logging collector.
     static List<ProcessHandle> otherChildren(ProcessHandle postmaster) {
-        String own = WalReceivers.titleOf(postmaster);
-        return postmaster
-                .children()
-                .filter(child -> {
-                    String title = WalReceivers.titleOf(child);
-                    return !title.equals(own) && !LOGGER.matcher(title).matches();
-                })
-                .toList();
+        return Children.of(postmaster).others();
     }
 
     private static void terminateIfLast(ProcessHandle postmaster, Instant startedBefore) {
-        String title = WalReceivers.titleOf(postmaster);
-        List<ProcessHandle> silent =
-                postmaster
-                        .children()
-                        .filter(child -> WalReceivers.titleOf(child).equals(title))
-                        .filter(child ->
-                                child.info()
-                                        .startInstant()
-                                        .filter(startedBefore::isAfter)
-                                        .isPresent())
-                        .toList();
-        if (otherChildren(postmaster).isEmpty()) {
-            silent.forEach(ProcessHandle::destroy);
+        Children children = Children.of(postmaster);
+        if (children.others().isEmpty()) {
+            children.silent().stream()
+                    .filter(child ->
+                            child.info().startInstant().filter(startedBefore::isAfter).isPresent())
+                    .forEach(ProcessHandle::destroy);
+        }
+    }
+
+    /// @param silent those that still have the postmaster's title
+    private record Children(List<ProcessHandle> silent, List<ProcessHandle> others) {
+        static Children of(ProcessHandle postmaster) {
+            String own = WalReceivers.titleOf(postmaster);
+            var children = new Children(new ArrayList<>(), new ArrayList<>());
+            for (ProcessHandle child : postmaster.children().toList()) {
+                String title = WalReceivers.titleOf(child);
+                if (title.equals(own)) {
+                    children.silent.add(child);
+                } else if (!LOGGER.matcher(title).matches()) {
+                    children.others.add(child);
+                }
+            }
+            return children;
         }
     }
 }

@@ -43,8 +43,7 @@ final class ReplicationScenariosTest extends ScenarioFixture {
                     run.pass(FAILOVER);
                     assertThat(a.runs()).isFalse();
                 };
-        assertThat(playWithoutRecord(Mutant.NONE, planWithoutRecord(3, 1, false), scenario))
-                .isEmpty();
+        passes(planWithoutRecord(3, 1, false), scenario);
     }
 
     @Test
@@ -83,8 +82,7 @@ final class ReplicationScenariosTest extends ScenarioFixture {
                     run.pass(FAILOVER);
                     assertThat(b.isPrimary()).isTrue();
                 };
-        assertThat(playWithoutRecord(Mutant.NONE, planWithoutRecord(3, 1, false), scenario))
-                .isEmpty();
+        passes(planWithoutRecord(3, 1, false), scenario);
     }
 
     /// C names no upstream, as after an earlier attempt to fail over, so it looks like a successor.
@@ -104,8 +102,7 @@ final class ReplicationScenariosTest extends ScenarioFixture {
                                             "may lack committed transactions that backend 1"));
                     forcePromotion(leader().daemon.orElseThrow(), b);
                 };
-        assertThat(playWithoutRecord(Mutant.NONE, planWithoutRecord(3, 1, false), scenario))
-                .isEmpty();
+        passes(planWithoutRecord(3, 1, false), scenario);
     }
 
     @Test
@@ -206,8 +203,7 @@ final class ReplicationScenariosTest extends ScenarioFixture {
                     assertThat(leader()).isEqualTo(a.host);
                     assertThat(b.isPrimary()).isTrue();
                 };
-        assertThat(playWithoutRecord(Mutant.NONE, planWithoutRecord(2, 1, true), scenario))
-                .isEmpty();
+        passes(planWithoutRecord(2, 1, true), scenario);
     }
 
     @Test
@@ -222,8 +218,7 @@ final class ReplicationScenariosTest extends ScenarioFixture {
                     assertThat(world.cluster.isAttached(b.id)).as("SAFETY").isFalse();
                     run.pass(2 * FAILOVER);
                 };
-        assertThat(playWithoutRecord(Mutant.NONE, planWithoutRecord(2, 1, true), scenario))
-                .isEmpty();
+        passes(planWithoutRecord(2, 1, true), scenario);
     }
 
     /// The first leader promotes its own server while C is down, so C shows no sign of that failover.
@@ -246,8 +241,7 @@ final class ReplicationScenariosTest extends ScenarioFixture {
                     assertThat(world.cluster.isAttached(b.id)).as("SAFETY").isFalse();
                     run.pass(2 * FAILOVER);
                 };
-        assertThat(playWithoutRecord(Mutant.NONE, planWithoutRecord(3, 0, true), scenario))
-                .isEmpty();
+        passes(planWithoutRecord(3, 0, true), scenario);
     }
 
     @Test
@@ -266,8 +260,7 @@ final class ReplicationScenariosTest extends ScenarioFixture {
                             .anyMatch(line -> line.contains("backend 0 is being promoted"))
                             .noneMatch(line -> line.contains("Promote["));
                 };
-        assertThat(playWithoutRecord(Mutant.NONE, planWithoutRecord(3, 0, true), scenario))
-                .isEmpty();
+        passes(planWithoutRecord(3, 0, true), scenario);
     }
 
     private void leaveBehind(SimPostgres standby) {
@@ -286,8 +279,12 @@ final class ReplicationScenariosTest extends ScenarioFixture {
         reveals(mutant, planWithoutRecord(3, confirmations, false), scenario);
     }
 
-    private void reveals(Mutant mutant, Plan plan, Runnable scenario) {
+    private void passes(Plan plan, Runnable scenario) {
         assertThat(playWithoutRecord(Mutant.NONE, plan, scenario)).isEmpty();
+    }
+
+    private void reveals(Mutant mutant, Plan plan, Runnable scenario) {
+        passes(plan, scenario);
         assertThat(playWithoutRecord(mutant, plan, scenario).orElse(""))
                 .startsWith(mutant.complaint);
     }

@@ -8,9 +8,9 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.pgwatchdog.replication.epoch.Epoch;
+import org.pgwatchdog.replication.report.Strays;
 import org.pgwatchdog.replication.rules.Lineage.Relation;
 import org.pgwatchdog.replication.rules.Report.State;
-import org.pgwatchdog.replication.rules.Trouble.Code;
 
 /// Decides during one failover which timelines belong to the cluster, and which servers are on the latest of them.
 ///
@@ -29,9 +29,7 @@ final class Timelines {
     void note(Collection<Report> reports) {
         for (Report one : reports) {
             if (one.answers()) {
-                upstreams.putIfAbsent(
-                        one.backend(),
-                        one.is(State.STANDBY) ? one.receiver().source() : one.details().upstream());
+                upstreams.putIfAbsent(one.backend(), Strays.upstreamOf(one));
             }
         }
     }
@@ -46,8 +44,7 @@ final class Timelines {
             ClusterView view,
             Succession.Wish wish,
             Epoch epoch) {
-        Code trouble = one.trouble().code();
-        if (trouble == Code.SECOND_PRIMARY || trouble == Code.AHEAD_OF_PRIMARY) {
+        if (Strays.isKnownStray(one)) {
             return true;
         }
         Report last = wish.lastPrimary();
@@ -79,7 +76,11 @@ final class Timelines {
     /// Whether the second server is on the lost primary's timeline, and has WAL beyond the point at which the first one has left it.
     static boolean hasLeftBehind(Report one, Report other, Succession.Wish wish) {
         return isOnTimelineOf(wish.lost(), other, wish.lastPrimary())
-                && relation(one, other) == Relation.DESCENDANT
+                && hasBranchedOffBeforeEndOf(one, other);
+    }
+
+    private static boolean hasBranchedOffBeforeEndOf(Report one, Report other) {
+        return relation(one, other) == Relation.DESCENDANT
                 && !Lineage.of(one).contains(Lineage.of(other));
     }
 
@@ -105,8 +106,8 @@ final class Timelines {
                         .toList();
         boolean vouchedFor =
                 known.stream()
-                        .filter(other -> other.answers() && upstreamOf(other) != upstream)
-                        .map(other -> relation(other, one))
+                        .filter(witness -> witness.answers() && upstreamOf(witness) != upstream)
+                        .map(witness -> relation(witness, /* other= */ one))
                         .anyMatch(it -> it == Relation.SAME_TIMELINE || it == Relation.DESCENDANT);
         // A standby names no upstream after it has crashed, or after an earlier failover has cut it
         // off.
@@ -120,9 +121,7 @@ final class Timelines {
                                         || other.timeline() == verified
                                         || (hasFollowed.test(other)
                                                 && view.isAttached(other.backend())))
-                        .anyMatch(other ->
-                                relation(one, other) == Relation.DESCENDANT
-                                        && !Lineage.of(one).contains(Lineage.of(other)));
+                        .anyMatch(other -> hasBranchedOffBeforeEndOf(one, other));
     }
 
     /// Whether that backend was the last primary, and this server is on its timeline.

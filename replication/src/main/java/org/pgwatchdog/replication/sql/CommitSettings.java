@@ -173,7 +173,7 @@ final class CommitSettings {
                     AND database::oid IN (0, datid) AND role::oid IN (0, usesysid))\
                 """
                         .formatted(scopes, Sql.literal(begunBefore));
-        return sql.askValue(query).equals("t");
+        return sql.askFlag(query);
     }
 
     private boolean isReplicated(long end) throws SessionException {
@@ -184,7 +184,7 @@ final class CommitSettings {
                   OR EXISTS (SELECT FROM pg_stat_replication WHERE sync_priority > 0 AND flush_lsn - '0/0' >= %s)\
                 """
                         .formatted(inPage <= PAGE_HEADER_BYTES_MAX ? end - inPage : end);
-        return sql.askValue(query).equals("t");
+        return sql.askFlag(query);
     }
 
     /// Whether any session waits for the synchronous standbys by default.

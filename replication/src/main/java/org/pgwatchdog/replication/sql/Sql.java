@@ -84,6 +84,11 @@ public final class Sql implements AutoCloseable {
         return ask(query).getFirst().getFirst();
     }
 
+    /// Sends such a query for one boolean.
+    boolean askFlag(String query) throws SessionException {
+        return askValue(query).equals("t");
+    }
+
     /// Sends such a query; empty if the server refuses the statement, as it does if the user lacks a privilege.
     Optional<List<List<String>>> tryAsk(String query) throws SessionException {
         try {

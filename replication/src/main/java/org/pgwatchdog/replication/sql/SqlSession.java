@@ -177,7 +177,7 @@ public final class SqlSession implements ServerSession {
 
     @Override
     public boolean isPrimary() throws SessionException {
-        return sql.askValue("SELECT NOT pg_is_in_recovery()").equals("t");
+        return sql.askFlag("SELECT NOT pg_is_in_recovery()");
     }
 
     @Override
@@ -187,9 +187,8 @@ public final class SqlSession implements ServerSession {
 
     @Override
     public boolean delaysReplay() throws SessionException {
-        return sql.askValue(
-                        "SELECT EXISTS (SELECT FROM pg_stat_activity WHERE wait_event = 'RecoveryApplyDelay')")
-                .equals("t");
+        return sql.askFlag(
+                "SELECT EXISTS (SELECT FROM pg_stat_activity WHERE wait_event = 'RecoveryApplyDelay')");
     }
 
     @Override

@@ -436,6 +436,6 @@ public final class StatusQueries {
                         + " AND (replayed >= coalesce(pg_last_wal_receive_lsn(), replayed) OR "
                         + WAITS
                         + ") FROM pg_last_wal_replay_lsn() replayed";
-        return sql.askValue(query).equals("t");
+        return sql.askFlag(query);
     }
 }

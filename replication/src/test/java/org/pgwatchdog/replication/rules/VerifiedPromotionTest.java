@@ -23,6 +23,9 @@ import org.pgwatchdog.replication.rules.Succession.Step;
 
 /// The rules for positions and epochs, in situations that are hard to arrange with real servers.
 final class VerifiedPromotionTest {
+    private static final Succession.Wish AFTER_BACKEND_0 =
+            new Succession.Wish(0, -1, false, Reports.NO_REPORT);
+
     private static final Map<Integer, String> NAMES = Map.of(0, "a", 1, "b", 2, "c");
     private static final FullRecord RECORD =
             FullRecord.of(ClusterRecord.NONE.writtenBy(0, 1, Set.of(1, 2))).withEpochs(true);
@@ -69,10 +72,7 @@ final class VerifiedPromotionTest {
     }
 
     private static Step next(FullRecord record, Report... reports) {
-        Succession succession =
-                new Succession(NAMES, new Succession.Wish(0, -1, false, Reports.NO_REPORT));
-        succession.recordIs(record.base());
-        succession.promotionsAre(record.promotions());
+        Succession succession = succession(record, AFTER_BACKEND_0);
         Step step = succession.next(Succession.PATIENCE, view(-1, 2), List.of(reports));
         return step instanceof Step.CutOff
                 ? succession.next(Succession.PATIENCE, view(-1, 2), List.of(reports))
@@ -83,10 +83,7 @@ final class VerifiedPromotionTest {
     @Test
     void aSilentSuccessorIsDetachedBeforeItIsReplaced() {
         FullRecord chosen = choose(SUCCESSOR, cutOff(0, 1, 200), SUCCESSOR, cutOff(2, 1, 200));
-        var succession =
-                new Succession(NAMES, new Succession.Wish(0, -1, false, Reports.NO_REPORT));
-        succession.recordIs(chosen.base());
-        succession.promotionsAre(chosen.promotions());
+        Succession succession = succession(chosen, AFTER_BACKEND_0);
         Step _ =
                 succession.next(
                         Duration.ZERO,
@@ -102,10 +99,15 @@ final class VerifiedPromotionTest {
 
     private static Step nextWithAllAttached(
             FullRecord record, Succession.Wish wish, Report... reports) {
+        return succession(record, wish)
+                .next(Succession.PATIENCE, view(-1, 0, 1, 2), List.of(reports));
+    }
+
+    private static Succession succession(FullRecord record, Succession.Wish wish) {
         var succession = new Succession(NAMES, wish);
         succession.recordIs(record.base());
         succession.promotionsAre(record.promotions());
-        return succession.next(Succession.PATIENCE, view(-1, 0, 1, 2), List.of(reports));
+        return succession;
     }
 
     /// Backend 0 has replaced backend 1, and has committed alone. A new leader repeats that failover after a restart of backend 0.

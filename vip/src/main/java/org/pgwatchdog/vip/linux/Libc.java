@@ -9,7 +9,6 @@ import java.lang.foreign.Linker;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.StructLayout;
 import java.time.Duration;
-import java.util.Arrays;
 import org.pgwatchdog.command.CFunction;
 
 /// The functions of the C library that this module calls. 64-bit Linux; thread-safe.
@@ -129,8 +128,7 @@ final class Libc {
     private static int call(Arena arena, String name, CFunction function, long... arguments)
             throws SystemCallException {
         MemorySegment state = arena.allocate(CALL_STATE);
-        long[] six = Arrays.copyOf(arguments, 6);
-        int result = (int) function.call(state, six[0], six[1], six[2], six[3], six[4], six[5]);
+        int result = (int) function.callWith(state, arguments);
         if (result < 0) {
             throw new SystemCallException(name, state.get(JAVA_INT, 0));
         }
