@@ -39,28 +39,51 @@ final class UnrequestedShutdownTest {
     @Test
     void aShutdownThatInterruptsCrashRecoveryIsCompleted() throws Exception {
         try (Faults faults = Faults.inSynchronousCluster()) {
-            Trio trio = faults.trio();
-            trio.maintenance = true;
-            trio.sql(0, "CHECKPOINT; CREATE TABLE later (n int)");
-            // The pipe holds the startup process up before the replay.
-            trio.sh(
-                    """
-                    server=$(head -n 1 d0/postmaster.pid) file=d0/pg_logical/replorigin_checkpoint
-                    mv $file saved; mkfifo $file
-                    pkill -KILL -P $server -f walwriter
-                    until pgrep -P $server -f startup; do sleep 0.05; done
-                    kill -INT $server
-                    until grep -q stopping d0/postmaster.pid; do sleep 0.05; done
-                    cat saved >$file; mv saved $file
-                    """);
-            await().during(Duration.ofSeconds(2))
-                    .atMost(Trio.PATIENCE)
-                    .until(() -> trio.server(0).isShutdownStuck());
+            stopDuringCrashRecovery(faults.trio(), 0);
 
-            trio.maintenance = false;
-
-            await().atMost(LongStep.STALL_LIMIT.dividedBy(2)).until(() -> !trio.server(0).runs());
             faults.failOver(1, "1");
         }
+    }
+
+    @Test
+    void suchAShutdownIsAlsoCompletedOnAStandby() throws Exception {
+        try (Faults faults = Faults.inSynchronousCluster()) {
+            Trio trio = faults.trio();
+            stopDuringCrashRecovery(trio, 2);
+
+            trio.start(2);
+            trio.sql(0, "INSERT INTO later VALUES (7)");
+            trio.until(
+                    "the row on the standby",
+                    () -> trio.sql(2, "SELECT count(*) FROM later").equals("1"));
+        }
+    }
+
+    private static void stopDuringCrashRecovery(Trio trio, int id) throws Exception {
+        trio.maintenance = true;
+        trio.sql(0, "CHECKPOINT; CREATE TABLE later (n int)");
+        trio.until("the table", () -> trio.sql(id, "SELECT to_regclass('later')").equals("later"));
+        // The pipe holds the startup process up before the replay.
+        trio.sh(
+                """
+                cd d%d
+                server=$(head -n 1 postmaster.pid)
+                earlier=$(pgrep -P $server -f startup || echo none)
+                file=pg_logical/replorigin_checkpoint
+                mv $file ../saved; mkfifo $file
+                pkill -KILL -P $server -f 'background writer'
+                until pgrep -P $server -f startup | grep -vx $earlier; do sleep 0.05; done
+                kill -INT $server
+                until grep -q stopping postmaster.pid; do sleep 0.05; done
+                cat ../saved >$file; mv ../saved $file
+                """
+                        .formatted(id));
+        await().during(Duration.ofSeconds(2))
+                .atMost(Trio.PATIENCE)
+                .until(() -> trio.server(id).isShutdownStuck());
+
+        trio.maintenance = false;
+
+        await().atMost(LongStep.STALL_LIMIT.dividedBy(2)).until(() -> !trio.server(id).runs());
     }
 }
