@@ -9,6 +9,7 @@ import java.time.LocalDateTime;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -207,7 +208,9 @@ class RestartedServiceIT {
         int leader = leader().orElseThrow();
         machines.get(leader).run("systemctl", "stop", ShippedUnit.NAME).orThrow();
         assertThat(hosts.host(leader).holds(hosts.vip())).as(Safety.ONE_HOLDER).isFalse();
-        assertThat(hosts.holders()).as(Safety.ONE_HOLDER).hasSize(1);
+        Set<Integer> holders = hosts.holders();
+        assertThat(holders).as(Safety.ONE_HOLDER).hasSizeLessThan(2);
+        assertThat(holders).as(() -> journal(leader)).hasSize(1);
     }
 
     private Command restart(int id) {
