@@ -26,12 +26,11 @@ class PoolDutiesIT {
     private static final String OWN_FILE = "/etc/pgwatchdog/pgwatchdog.conf";
     private static final String BALANCE = "SELECT balance FROM account";
 
-    private InstalledCluster cluster;
+    InstalledCluster cluster;
 
     @BeforeAll
     void createCluster() throws IOException {
-        cluster = new InstalledCluster(3);
-        cluster.restoreAsInTheReadme();
+        install();
         for (int host : HOSTS) {
             cluster.sh(
                     host,
@@ -48,6 +47,16 @@ class PoolDutiesIT {
         cluster.sql(0, RowWriter.SCHEMA);
         cluster.sql(
                 0, "CREATE TABLE account AS SELECT 100 AS balance; GRANT ALL ON account TO app");
+    }
+
+    void install() throws IOException {
+        cluster = new InstalledCluster(3);
+        cluster.restoreAsInTheReadme();
+    }
+
+    /// The event that says how the query cache was emptied. Debian 12 has Pgpool-II 4.3, whose PCP cannot do it.
+    String emptying() {
+        return "Pgpool-II has been restarted to empty its query cache";
     }
 
     @AfterAll
@@ -84,7 +93,7 @@ class PoolDutiesIT {
         assertThat(cluster.sh(1, query(1, BALANCE)))
                 .as("after the immediate return")
                 .isEqualTo("0\n");
-        cluster.awaitOutput(1, "pgwatchdog events", "(?s).*QUERY_CACHE.*");
+        cluster.awaitOutput(1, "pgwatchdog events", "(?s).*QUERY_CACHE.*" + emptying() + ".*");
     }
 
     @Test
@@ -148,7 +157,7 @@ class PoolDutiesIT {
     }
 
     @Test
-    @Order(5)
+    @Order(6)
     void aStopForTheClusterEndsEveryPool() {
         HOSTS.forEach(host -> cluster.awaitOutput(host, query(host, "SELECT 1"), "1\n"));
         HOSTS.forEach(host -> cluster.machine(host).expectDaemonExit());
@@ -161,7 +170,7 @@ class PoolDutiesIT {
 
     /// Without fencing, nothing else keeps a returning Pgpool-II from a former primary.
     @Test
-    @Order(6)
+    @Order(7)
     void aPoolThatHasMissedADetachmentStartsWithTheStatusOfTheCluster() {
         for (int host : HOSTS) {
             cluster.sh(
@@ -195,6 +204,25 @@ class PoolDutiesIT {
                 "(?s).*reading status file: 1 th backend is set to down status.*");
     }
 
+    @Test
+    @Order(8)
+    void setupBesideAStoppedPoolKeepsTheUserOfTheService() {
+        cluster.sh(
+                2,
+                """
+                systemctl stop pgwatchdog pgpool2
+                useradd --system --groups postgres watcher
+                mkdir -p /etc/systemd/system/pgwatchdog.service.d
+                printf '[Service]\\nUser=watcher\\n' >/etc/systemd/system/pgwatchdog.service.d/override.conf
+                systemctl daemon-reload
+                chown -R watcher /etc/pgwatchdog
+                pgwatchdog setup --edit-pgpool
+                """);
+
+        assertThat(cluster.sh(2, "cat /etc/systemd/system/pgwatchdog-guard.socket.d/user.conf"))
+                .contains("SocketUser=watcher");
+    }
+
     private void lead(int host) {
         cluster.await(
                 "the leadership of node " + host,
@@ -218,7 +246,7 @@ class PoolDutiesIT {
                 .formatted(host + 1, statement);
     }
 
-    private String pcp(int host, String command) {
+    String pcp(int host, String command) {
         return cluster.sh(
                 host,
                 """

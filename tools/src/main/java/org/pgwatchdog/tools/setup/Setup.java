@@ -911,8 +911,9 @@ public final class Setup {
         return host.startsServices() ? new Access.Secret(user()) : new Access.Private();
     }
 
+    /// A process that has switched to the service's user no longer asks systemd for it.
     private String user() {
-        return serviceUser(pool).name();
+        return reader.map(Account::name).orElseGet(() -> serviceUser(pool).name());
     }
 
     private static String shown(Pool pool) {
