@@ -27,7 +27,10 @@ jobs:
     steps:
       - name: Install what the next steps need
         run: apt-get update && apt-get install -y --no-install-recommends bzip2 ca-certificates curl git procps
+      # RollingUpgradeIT builds the previous release from the history.
       - uses: actions/checkout@v4
+        with:
+          fetch-depth: 0
       - uses: actions/setup-java@v4
         with:
           distribution: temurin

@@ -8,6 +8,7 @@ import java.util.HashSet;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.pgwatchdog.itest.net.Await;
 import org.pgwatchdog.itest.net.TestHosts;
 
@@ -20,6 +21,7 @@ final class SteadyWriter implements AutoCloseable {
     private final TestHosts network;
     private final Set<String> acknowledged = ConcurrentHashMap.newKeySet();
     private final Thread thread = Thread.ofPlatform().daemon().unstarted(this::write);
+    private final AtomicInteger interruptions = new AtomicInteger();
     private volatile boolean closed;
     private int row;
 
@@ -49,6 +51,7 @@ final class SteadyWriter implements AutoCloseable {
             }
             return true;
         } catch (SQLException _) {
+            interruptions.incrementAndGet();
             return false;
         }
     }
@@ -56,6 +59,11 @@ final class SteadyWriter implements AutoCloseable {
     /// The numbers of the rows that have been acknowledged so far.
     Set<String> acknowledged() {
         return new HashSet<>(acknowledged);
+    }
+
+    /// How many sessions and attempts to connect have failed so far.
+    int interruptions() {
+        return interruptions.get();
     }
 
     /// Waits for a row whose insertion began after this call.
