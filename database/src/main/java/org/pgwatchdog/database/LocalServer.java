@@ -496,13 +496,17 @@ public final class LocalServer implements ServerControl {
     /// need the archive to start.
     @Override
     public void suspendArchiveAccess() throws IOException {
+        suspendArchiveInFile();
+        data.reload();
+    }
+
+    private void suspendArchiveInFile() throws IOException {
         if (!Files.exists(data.path().resolve("backup_label"))) {
             overrides.add(
                     List.of(
                             data.version() < RELOADS_RESTORE_COMMAND
                                     ? StartOverrides.GUARD_REFUSES
                                     : StartOverrides.NO_ARCHIVE));
-            data.reload();
         }
     }
 
@@ -631,7 +635,8 @@ public final class LocalServer implements ServerControl {
     }
 
     /// Tells it where to receive from. PostgreSQL 13 and later take that up at once, 12 at its next start. A source
-    /// ends the isolation of a former primary, so the caller must have compared the two.
+    /// ends the isolation of a former primary, so the caller must have compared the two. Its archive stays suspended until
+    /// [#restoreArchiveAccess], because it may contain WAL that the source's timeline has abandoned.
     ///
     /// @return whether that is new to it
     @Override
@@ -644,6 +649,7 @@ public final class LocalServer implements ServerControl {
                 return false;
             }
             StandbyStart.release(data);
+            suspendArchiveInFile();
         }
         boolean changed = HostFiles.write(data, data.path(), upstream);
         // Also ends its pause between two attempts.

@@ -388,6 +388,8 @@ final class StandbyActions {
         if (database.local().isPresent() && own.timeline() < primary.timeline()) {
             if (own.has(Flag.USES_ARCHIVE) && !basis.history().isGoneFor(WalEnd.replayable(own))) {
                 database.suspendArchive();
+                // It may have restored a split record since its report.
+                own = database.report();
             }
             if (own.receiver().streams() && own.receiver().source() != primary.backend()) {
                 // The end of its WAL is read only while it receives none.
@@ -407,6 +409,9 @@ final class StandbyActions {
             }
         }
         database.receiveFrom(upstream);
+        if (own.has(Flag.ISOLATED) && basis.history().isGoneFor(WalEnd.replayable(own))) {
+            database.server().restoreArchiveAccess();
+        }
         return true;
     }
 

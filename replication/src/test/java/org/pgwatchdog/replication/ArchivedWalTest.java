@@ -1,14 +1,17 @@
 package org.pgwatchdog.replication;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.pgwatchdog.database.ConfigurationFiles;
+import org.pgwatchdog.database.Upstream;
 
 /// The archive delivers a segment that is shorter than a standby's own, or that continues beyond the switch point.
 @Execution(ExecutionMode.CONCURRENT)
@@ -157,6 +160,39 @@ final class ArchivedWalTest {
             trio.until("the archive", () -> !trio.server(2).isArchiveSuspended());
             assertThat(trio.rows(2)).as(Trio.ROWS).isEqualTo("1,2");
             assertThat(trio.events).noneMatch(one -> one.contains("rewinding"));
+        }
+    }
+
+    @Test
+    void aFormerPrimaryThatGetsASourceDoesNotGetItsArchiveYet() throws Exception {
+        try (Faults faults =
+                Faults.inSynchronousCluster(
+                        "restore_command = 'touch ../fetched-by-${PWD##*/}; false'")) {
+            Trio trio = faults.trio();
+            trio.paused = true;
+            trio.stop(0, "fast");
+            trio.server(0).start(false);
+            assertThat(trio.server(0).isIsolated()).isTrue();
+
+            assertThat(
+                            trio.server(0)
+                                    .receiveFrom(
+                                            new Upstream(
+                                                    "host=127.0.0.1 port="
+                                                            + trio.plan().member(1).port(),
+                                                    "",
+                                                    "")))
+                    .isTrue();
+
+            assertThat(trio.server(0).isIsolated()).isFalse();
+            trio.until(
+                    "its WAL receiver",
+                    () -> trio.sql(0, "SHOW primary_conninfo").contains("127.0.0.1"));
+            await().during(Duration.ofSeconds(2))
+                    .until(() -> trio.sh("ls fetched-by-d0 2>/dev/null || :").isEmpty());
+            trio.server(0).restoreArchiveAccess();
+            trio.until(
+                    "the archive", () -> !trio.sh("ls fetched-by-d0 2>/dev/null || :").isEmpty());
         }
     }
 }

@@ -163,7 +163,12 @@ record SimServerControl(SimDaemon daemon, SimPostgres server) implements ServerC
         writeFile();
         int source = Plan.sourceOf(upstream);
         boolean changed = source != server.source;
+        boolean releases = server.isolated && source >= 0;
         server.receiveFrom(source, !upstream.slot().isEmpty());
+        if (releases) {
+            server.restoreCommand.suspend(true);
+            server.restoreCommand.reload();
+        }
         return changed;
     }
 
