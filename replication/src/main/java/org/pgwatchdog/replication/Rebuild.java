@@ -70,7 +70,10 @@ record Rebuild(
                             restores
                                     ? "is being rebuilt by replication_rebuild_command"
                                     : "is being rebuilt from a base backup of backend " + primary);
-                    return server.rebuild().run(request.method(), source, supervision);
+                    Optional<Path> old =
+                            server.rebuild().run(request.method(), source, supervision);
+                    actions.forgetReplacedSource(basis);
+                    return old;
                 });
     }
 

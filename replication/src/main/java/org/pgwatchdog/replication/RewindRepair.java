@@ -57,6 +57,7 @@ final class RewindRepair {
                         }
                         throw e;
                     }
+                    actions.forgetReplacedSource(basis);
                     actions.start(false);
                     actions.tell(false, "is rewound");
                 });

@@ -307,6 +307,26 @@ final class StandbyActions {
         }
     }
 
+    /// Removes the source from a repaired server that has not started yet, if a failover has replaced that source meanwhile without
+    /// ending it. The server would otherwise confirm commits that the successor lacks.
+    void forgetReplacedSource(Basis basis) throws IOException {
+        if (databases.records().known().base().isInUse()) {
+            return; // Its confirmations count only after the record has named it.
+        }
+        List<Report> primaries =
+                databases.lookAtAll().values().stream()
+                        .filter(one -> one.is(Report.State.PRIMARY))
+                        .toList();
+        Report source = basis.primary();
+        if (primaries.stream().anyMatch(one -> one.backend() == source.backend())
+                && primaries.stream()
+                        .anyMatch(one ->
+                                one.backend() != source.backend()
+                                        && one.timeline() > source.timeline())) {
+            boolean _ = database.local().orElseThrow().receiveFrom(Upstream.NONE);
+        }
+    }
+
     /// Starts the server if its files are intact. The failure of the step remains the trouble that is reported.
     void startAfterFailure() {
         try {
