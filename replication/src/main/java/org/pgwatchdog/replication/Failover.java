@@ -168,6 +168,7 @@ final class Failover {
                     step = new Succession.Step.Wait(e.trouble().cause());
                 }
             }
+            noteTimelineOfSilentSuccessor();
             boolean hopeless =
                     (needsBackendChange(step) && !mayAttach)
                             || succession.obstacle().kind() == Obstacle.Kind.MAINTENANCE;
@@ -291,16 +292,40 @@ final class Failover {
             case Succession.Step.CatchUp(int backend, int source) -> catchUp(backend, source);
             case Succession.Step.Promote(int backend) -> promote(backend);
             case Succession.Step.Attach(int backend) -> {
-                overtaken =
-                        turns.yieldDuring(() ->
-                                cluster.setAttached(backend, true)
-                                        .ifPresent(why -> obstacle = why));
+                overtaken = turns.yieldDuring(() -> attach(backend));
                 if (!overtaken) {
                     lookAgain();
                 }
             }
             case Succession.Step.Wait _ -> lookAgain();
         }
+    }
+
+    /// Without a record, nothing else keeps the next successor from choosing the ID of a timeline that this server may have begun.
+    private void noteTimelineOfSilentSuccessor() {
+        Obstacle wait = succession.obstacle();
+        if (wait.kind() == Obstacle.Kind.SILENT_SUCCESSOR && !record.base().isInUse()) {
+            long latest = reports.values().stream().mapToLong(Report::timeline).max().orElse(0);
+            databases.noteTimeline(wait.backend(), latest + 1);
+        }
+    }
+
+    /// The pools would take a promoted server for a second primary while their own primary is attached and accepts no connections.
+    private void attach(int backend) {
+        ClusterView view = cluster.view();
+        int named = view.primary();
+        if (isIn(backend, Report.State.PRIMARY)
+                && isIn(named, Report.State.STARTING)
+                && view.isAttached(named)
+                && !record.base().isInUse()) {
+            cluster.setAttached(named, false).ifPresent(why -> obstacle = why);
+        }
+        cluster.setAttached(backend, true).ifPresent(why -> obstacle = why);
+    }
+
+    private boolean isIn(int backend, Report.State state) {
+        Report report = reports.get(backend);
+        return report != null && report.is(state);
     }
 
     private Reply send(Order order) {
