@@ -484,7 +484,7 @@ final class ManagedServer implements AutoCloseable {
         if (busy
                 || (now.streams()
                         && now.source() == Report.Receiver.NOBODY
-                        && ReplayTime.backlog(report) > 0)) {
+                        && (ReplayTime.backlog(report) > 0 || report.has(Flag.NEEDS_RESTART)))) {
             receiver.terminate();
         }
         if (busy
