@@ -591,10 +591,10 @@ public final class Succession {
 
     /// Most starting servers accept connections soon, and SQL shows more about them than their files do.
     private boolean isPromotableWithoutSql(Report one, Duration elapsed) {
-        boolean hasWaited = elapsed.compareTo(PATIENCE) >= 0;
+        boolean hasWaited = elapsed.compareTo(PATIENCE) >= 0 || Outage.needsPromotion(one);
         return Outage.startsWithoutSource(one)
                 && (one.has(Flag.DISCONNECTED)
-                        ? hasWaited || Outage.needsPromotion(one) || isForced(one)
+                        ? hasWaited || isForced(one)
                         : hasWaited
                                 && (one.has(Flag.ISOLATED)
                                         || promotions.epoch().awaitsVerificationOf(one.backend())));
