@@ -16,20 +16,38 @@ final class Availability {
             "clients wait although the record proves that no commit would be lost";
     private static final long LIMIT = 30_000;
 
-    /// The cases in which the product waits although the rule applies. The tests count and print them.
+    /// The cases in which the product may keep clients waiting. Each is limited to a share of the random runs, so that a change which
+    /// makes the product wait more often, or the checker accept more, fails a test.
     enum Exemption {
+        /// The rule does not apply, because no running host provably has every commit.
+        RECORD_PROVES_NOTHING(28),
+
         /// With `strict`, the operator has chosen that commits wait until a standby streams.
-        STRICT_WITHOUT_STANDBY,
+        STRICT_WITHOUT_STANDBY(15),
         /// The pause after a failed start of a server grows to a minute, and only the next attempt shows that the cause is gone.
-        START_IS_POSTPONED,
+        START_IS_POSTPONED(1),
         /// The replacement of a successor must have all WAL that the successor had to have, even if some of it was never acknowledged.
-        REQUIRED_WAL_IS_MISSING,
+        REQUIRED_WAL_IS_MISSING(3),
         /// Only a server that was promoted and then replaced has all commits. Its timeline is never continued automatically.
-        ONLY_AN_ABANDONED_TIMELINE,
+        ONLY_AN_ABANDONED_TIMELINE(1.5),
         /// The survivors have diverged from each other, and a record without epochs does not say which one the lost primary has followed.
-        DIVERGED_WITHOUT_EPOCHS,
+        DIVERGED_WITHOUT_EPOCHS(0.3),
         /// Only a server with priority 0 is on the latest timeline. A successor does not catch up across timelines.
-        ONLY_AN_INELIGIBLE_SERVER
+        ONLY_AN_INELIGIBLE_SERVER(1.5),
+        /// A server with priority 0 is ahead by more than `replication_max_loss`. WAL is fetched only among servers that accept connections.
+        EXCESS_ON_AN_INELIGIBLE_SERVER(0.3);
+
+        private final double percent;
+
+        Exemption(double percent) {
+            this.percent = percent;
+        }
+
+        /// The most runs among so many to which it may apply. The margin of three standard deviations and one run is for small samples.
+        int limit(int runs) {
+            double expected = runs * percent / 100;
+            return (int) Math.ceil(expected + 3 * Math.sqrt(expected)) + 1;
+        }
     }
 
     /// Those that have kept clients waiting in this run.
@@ -48,6 +66,9 @@ final class Availability {
     /// Takes note of a period without faults.
     void check(long millis) {
         if (clientsWrite() || !isProven()) {
+            if (!clientsWrite()) {
+                exemptions.add(Exemption.RECORD_PROVES_NOTHING);
+            }
             waited = 0;
             return;
         }
@@ -163,7 +184,17 @@ final class Availability {
         return readable()
                 .filter(one ->
                         one.branch.equals(server.branch) || recorded.branch.isOrFollows(one.branch))
+                .filter(one -> !world.checker.continuesAbandonedTimeline(recorded, one))
                 .noneMatch(one -> one.id != server.id && one.branch.isOrFollows(server.branch));
+    }
+
+    private boolean cannotPassOnItsExcess(SimPostgres source) {
+        return world.plan.maxLoss() >= 0
+                && readable()
+                        .filter(this::isEligible)
+                        .allMatch(one ->
+                                source.end - one.end > world.plan.maxLoss()
+                                        && !(one.answers() && source.answers()));
     }
 
     private static boolean awaitsAnotherStart(SimPostgres server) {
@@ -187,6 +218,9 @@ final class Availability {
         }
         if (readable().anyMatch(one -> !isEligible(one) && isAloneOnItsTimeline(one, recorded))) {
             return Optional.of(Exemption.ONLY_AN_INELIGIBLE_SERVER);
+        }
+        if (readable().anyMatch(one -> !isEligible(one) && cannotPassOnItsExcess(one))) {
+            return Optional.of(Exemption.EXCESS_ON_AN_INELIGIBLE_SERVER);
         }
         if (!world.checker.lastEpoch().isStored()
                 && readable().noneMatch(one -> one.branch.equals(recorded.branch))

@@ -343,6 +343,11 @@ final class Checker {
         stopped.add(backend);
     }
 
+    /// The fence starts a primary that it has ended if the failover promotes no other server, whoever has stopped it first.
+    void startedByFence(int backend) {
+        stopped.remove(backend);
+    }
+
     boolean isStoppedByOperator(SimPostgres server) {
         return stopped.contains(server.id) && server.phase == SimPostgres.Phase.STOPPED;
     }
@@ -641,7 +646,7 @@ final class Checker {
                 // record could justify attaching another one.
                 return;
             }
-            if (reason.isEmpty()
+            if (!VacancyReason.isTrue(reason, world)
                     || world.databases.stream().allMatch(one -> one.answers() && !isTwin(one))) {
                 throw new Complaint(NOT_WELL, "there is no primary: " + reason);
             }
@@ -736,7 +741,7 @@ final class Checker {
     /// another one with the same ID.
     boolean continuesAbandonedTimeline(SimPostgres primary, SimPostgres writer) {
         Promotions.End end = lastPromotions.superseded().get(writer.id);
-        return writer.isolated
+        return (writer.isolated || (writer.standby && writer.source < 0))
                 && end != null
                 && branches.stream()
                         .anyMatch(one ->

@@ -19,7 +19,7 @@ final class Seeds {
 
     private Seeds() {}
 
-    /// Plays the runs, and prints in how many of them each [Availability.Exemption] has applied.
+    /// Plays the runs, and checks in how many of them each [Availability.Exemption] has applied.
     ///
     /// @param play returns the checker's complaint, if there is one
     /// @return the number of runs by which their statistics can be judged, which is negative for a single seed
@@ -47,6 +47,10 @@ final class Seeds {
                 "%s: %d runs from seed %d, with %d promotions; runs with an exempted wait: %s%n",
                 name, seeds.length, seeds[0], promotions, exemptions);
         assertThat(complaints).as("SAFETY").isEmpty();
+        exemptions.forEach((exemption, count) ->
+                assertThat(count)
+                        .as("runs with %s", exemption)
+                        .isLessThanOrEqualTo(exemption.limit(seeds.length)));
         int runs = isSingle() ? Integer.MIN_VALUE : seeds.length;
         assertThat(promotions).as("promotions").isGreaterThan(runs);
         return runs;

@@ -210,6 +210,7 @@ final class SimFencedHost implements FencedHost, Fence {
             return Optional.of("this host has no permit now");
         }
         if (fence.last == Last.REPLACED) {
+            daemon.world.checker.startedByFence(backend);
             database.start(true);
         }
         database.promote();

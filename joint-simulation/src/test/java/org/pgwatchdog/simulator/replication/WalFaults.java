@@ -235,6 +235,7 @@ final class WalFaults {
         if (server.answers()
                 && !server.isolated
                 && !server.isPromoting()
+                && server.host.frozenUntil < world.now()
                 && world.now() > reloadsAt) {
             reloadsAt = world.now() + RELOAD_DELAY;
             server.resetAll();
