@@ -192,6 +192,20 @@ final class LeaseTest {
     }
 
     @Test
+    void theVotesOfAnEarlierTermDoNotWinTheNextOne() {
+        SoloNode node = leader();
+        node.pass(Duration.ofMillis(500));
+
+        List<Effect> outvoted = hearAsked(node, followerIn(0, 4, 2));
+
+        assertThat(noticed(outvoted, NoticeCode.TERM_WON)).as("SAFETY").isFalse();
+        assertThat(noticed(node.pass(Duration.ofMillis(10)), NoticeCode.TERM_WON))
+                .as("SAFETY")
+                .isFalse();
+        assertThat(noticed(answerBeacon(node, 0, 5), NoticeCode.TERM_WON)).isTrue();
+    }
+
+    @Test
     void whoLetsGoGivesThePromisesBackOnlyWhenTheAddressIsGone() {
         SoloNode node = leader();
         node.happen(new Event.LocalPgpoolReported(false, "gone"));

@@ -15,6 +15,7 @@ import org.pgwatchdog.core.SoloNode;
 import org.pgwatchdog.core.effect.Effect;
 import org.pgwatchdog.core.event.Event;
 import org.pgwatchdog.core.message.GuardedDatabases;
+import org.pgwatchdog.core.message.LeaseStanding;
 import org.pgwatchdog.core.message.NodeInfo;
 import org.pgwatchdog.core.message.PeerExtension;
 import org.pgwatchdog.core.message.PeerMessage;
@@ -253,6 +254,48 @@ final class PrimaryGuardTest {
     }
 
     @Test
+    void aRecordedSuccessorAlsoWaitsForThePermitOfTheLeadersOwnPrimary() {
+        SoloNode leader = leaderWithoutPrimary(false, true);
+        leader.happen(
+                new Event.DatabasesGuarded(List.of(0), List.of(new PrimaryRole(0, 4)), List.of()));
+        var first = new GuardedDatabases(List.of(1), List.of(), List.of());
+        var second = new GuardedDatabases(List.of(2), List.of(), List.of());
+        assertThat(allowedDuring(leader, 12, first, second)).isEmpty();
+        leader.happen(new Event.PrimaryRecorded(leader.snapshot().term(), 7, 0, List.of()));
+        assertThat(effectsDuring(leader, 2, first, second))
+                .anyMatch(effect ->
+                        effect instanceof Effect.PermitPrimary(var backends, _)
+                                && backends.contains(0));
+
+        leader.happen(new Event.PrimaryRecorded(0, 8, 2, List.of()));
+
+        assertThat(allowedDuring(leader, 2, first, second)).as("SAFETY").isEmpty();
+        assertThat(allowedDuring(leader, 6, first, second)).containsOnly(2);
+    }
+
+    @Test
+    void aLeaderEndsItsOwnPrimaryIfTheRecordRejectsIt() {
+        SoloNode leader = leaderWithoutPrimary(false, true);
+        leader.happen(
+                new Event.DatabasesGuarded(List.of(0), List.of(new PrimaryRole(0, 4)), List.of()));
+        assertThat(effectsDuring(leader, 12, running(1, 5)))
+                .doesNotHaveAnyElementsOfTypes(Effect.EndPrimary.class);
+
+        assertThat(
+                        leader.happen(
+                                new Event.PrimaryRecorded(
+                                        leader.snapshot().term(), 7, 1, List.of(0))))
+                .contains(new Effect.EndPrimary(0, false));
+    }
+
+    @Test
+    void theFirstReleaseWithPermitsGrantsNoneByItsSilence() {
+        assertThat(hear(70, PeerExtension.PERMITS, Optional.empty()))
+                .as("SAFETY")
+                .doesNotHaveAnyElementsOfTypes(Effect.PermitPrimary.class);
+    }
+
+    @Test
     void aLeaderAsksForTheRecordUntilItKnowsTheResultOfAFailoversWrite() {
         SoloNode leader = leaderWithoutPrimary(false, true);
         GuardedDatabases standby = new GuardedDatabases(List.of(2), List.of(), List.of());
@@ -287,7 +330,7 @@ final class PrimaryGuardTest {
         assertThat(allowedDuring(leader, 6, running(1, 4), standby)).containsOnly(1);
     }
 
-    private static GuardedDatabases running(int backend, int timeline) {
+    static GuardedDatabases running(int backend, int timeline) {
         return new GuardedDatabases(
                 List.of(backend), List.of(new PrimaryRole(backend, timeline)), List.of());
     }
@@ -361,8 +404,13 @@ final class PrimaryGuardTest {
         return effects;
     }
 
-    private static NodeInfo guarding(int id, WatchdogState state, GuardedDatabases databases) {
-        NodeInfo info = Configs.leasedInfo(id, state, Configs.promised(1, 0));
+    static NodeInfo guarding(int id, WatchdogState state, GuardedDatabases databases) {
+        return guarding(id, state, databases, Configs.promised(1, 0));
+    }
+
+    static NodeInfo guarding(
+            int id, WatchdogState state, GuardedDatabases databases, LeaseStanding lease) {
+        NodeInfo info = Configs.leasedInfo(id, state, lease);
         PeerExtension said = info.extension().orElseThrow();
         return new NodeInfo(
                 info.pgpoolVersion(),
@@ -389,7 +437,7 @@ final class PrimaryGuardTest {
                                 Optional.empty())));
     }
 
-    private static Optional<PrimaryPermit> permitFor(int node, Effect effect) {
+    static Optional<PrimaryPermit> permitFor(int node, Effect effect) {
         return effect instanceof Effect.Send(var to, _, PeerMessage.IAmLeader(_, _, var extension))
                         && to.value() == node
                 ? extension.flatMap(PeerExtension::permit)

@@ -60,6 +60,17 @@ final class RestartTest {
     }
 
     @Test
+    void anAnswerWithTheUsualShortPromiseDoesNotLetTheAddressStay() {
+        SoloNode node = LeaseTest.leader();
+        node.happen(new Event.RestartRequested("upgrade"));
+        LeaseTest.hearAsked(node, waiting(0));
+
+        assertThat(has(LeaseTest.answerBeacon(node, 2, 1), Effect.LeaveVip.class))
+                .as("SAFETY")
+                .isFalse();
+    }
+
+    @Test
     void ifOneIsAwayTheLeaderHandsOver() {
         SoloNode node = LeaseTest.leader();
         node.hear(0, 60, PeerMessageType.GOING_DOWN);

@@ -366,6 +366,84 @@ final class VoterTest {
         assertThat(sentTo(0, node.pass(Duration.ofSeconds(1)))).doesNotContain("G");
     }
 
+    @Test
+    void theStorageOfAnEarlierPromiseDoesNotSendALaterOne() {
+        SoloNode node = follower().keepingVotesWaiting();
+        VoteRecord first = persisted(node.hear(0, 50, beacon(0, 6)));
+        VoteRecord second = persisted(node.hear(0, 51, beacon(0, 7)));
+
+        assertThat(node.happen(new Event.VotePersisted(first, true, "")))
+                .as("SAFETY")
+                .noneMatch(effect -> effect instanceof Effect.Send(_, int id, _) && id == 51);
+        assertThat(sentTo(0, node.happen(new Event.VotePersisted(second, true, ""))))
+                .isEqualTo("I");
+    }
+
+    /// The last beacon decides, because the leader relies on the promise that it has asked for.
+    @Test
+    void aLaterReportOfTheLeaderDoesNotLetItsDeathEndThePromise() {
+        SoloNode node = follower();
+        node.hear(0, 50, lingering(0, 5));
+        node.hearInfo(51, Configs.leasedInfo(0, WatchdogState.LEADER, Configs.leading(0, 5)));
+
+        assertThat(sentTo(2, dies(node))).as("SAFETY").doesNotContain("G");
+    }
+
+    @Test
+    void aRestartedVoterRemembersThatAFormerLeaderMayStillHaveTheAddress() {
+        VoteRecord record = VoteRecord.NONE.promised(5, NodeId.of(0), LEASE).lingering(true);
+        SoloNode node = new SoloNode(Configs.leased(1, 3, 1), new VoterMemory.Remembered(record));
+        node.meet(standing(2, 6));
+        node.happen(new Event.ConnectFailed(NodeId.of(0), true, "connection refused"));
+
+        assertThat(sentTo(2, node.hear(2, 61, new PeerMessage.Candidacy(6, LEASE))))
+                .as("SAFETY")
+                .doesNotContain("G");
+        assertThat(sentTo(2, node.pass(Duration.ofMillis(2100)))).contains("G");
+    }
+
+    /// The permits of the dead leader last as long as the promise would have, so the next leader must learn of it.
+    @Test
+    void aVoterReportsTheRestOfAPromiseThatDeathHasEnded() {
+        SoloNode node = follower();
+        node.hear(0, 50, beacon(0, 5));
+        node.pass(Duration.ofMillis(500));
+        assertThat(sentTo(2, dies(node))).contains("G");
+
+        assertThat(earlierPermits(node)).as("SAFETY").isBetween(Duration.ofMillis(1500), LEASE);
+        node.pass(LEASE);
+        assertThat(earlierPermits(node)).isZero();
+    }
+
+    @Test
+    void aRestartedVoterReportsTheRestOfItsStoredPromise() {
+        VoteRecord record = VoteRecord.NONE.promised(5, NodeId.of(0), LEASE);
+        SoloNode node = new SoloNode(Configs.leased(1, 3, 1), new VoterMemory.Remembered(record));
+        node.meet(standing(2, 6));
+        node.happen(new Event.ConnectFailed(NodeId.of(0), true, "connection refused"));
+        assertThat(sentTo(2, node.hear(2, 61, new PeerMessage.Candidacy(6, LEASE)))).contains("G");
+
+        assertThat(earlierPermits(node)).as("SAFETY").isGreaterThanOrEqualTo(LEASE);
+    }
+
+    /// The process of node 0 dies, and node 2 asks for the vote.
+    private static List<Effect> dies(SoloNode node) {
+        node.happen(new Event.LinkClosed(NodeId.of(0), LinkSide.INBOUND, "reset"));
+        node.happen(new Event.LinkClosed(NodeId.of(0), LinkSide.OUTBOUND, "reset"));
+        node.hearInfo(60, standing(2, 6));
+        node.hear(2, 61, new PeerMessage.Candidacy(6, LEASE));
+        return node.happen(new Event.ConnectFailed(NodeId.of(0), true, "connection refused"));
+    }
+
+    private static Duration earlierPermits(SoloNode node) {
+        for (Effect effect : node.hear(2, 80, PeerMessageType.REQUEST_INFO)) {
+            if (effect instanceof Effect.Send(_, _, PeerMessage.NodeInformation(var info))) {
+                return info.extension().orElseThrow().earlierPermits().orElse(Duration.ZERO);
+            }
+        }
+        throw new AssertionError("the node has not answered");
+    }
+
     /// Node 1 of 3 has just started without its votes, and follows node 2, the leader of term 5.
     static SoloNode forgetful() {
         SoloNode node =
