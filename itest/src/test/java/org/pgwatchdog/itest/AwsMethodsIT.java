@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.pgwatchdog.awsstandin.fault.FaultEffect;
@@ -161,14 +162,15 @@ class AwsMethodsIT extends AwsScenario {
     @Test
     void nobodyLosesTheAddressWhileAwsIsInTrouble() {
         everythingLeadsTo(leader);
-        fails("ec2:*", FaultEffect.Fail.requestLimitExceeded());
-        fails("route53:*", FaultEffect.Fail.internalError());
-        uncheckedForAWhile();
-        fails("ec2:*", new FaultEffect.Hang());
-        fails("route53:*", new FaultEffect.Drop());
-        uncheckedForAWhile();
-        vpc.expireCredentials();
-        uncheckedForAWhile();
+        uncheckedForAWhile(() -> {
+            fails("ec2:*", FaultEffect.Fail.requestLimitExceeded());
+            fails("route53:*", FaultEffect.Fail.internalError());
+        });
+        uncheckedForAWhile(() -> {
+            fails("ec2:*", new FaultEffect.Hang());
+            fails("route53:*", new FaultEffect.Drop());
+        });
+        uncheckedForAWhile(vpc::expireCredentials);
 
         // The standby nodes still have the revoked credentials, which would fail the next test.
         for (ClusterNode node : others) {
@@ -239,18 +241,46 @@ class AwsMethodsIT extends AwsScenario {
         vpc.api().faults().add(FaultMatch.action(actions), effect);
     }
 
-    /// What is wrong now is told once for each method, harms nobody, and ends.
-    private void uncheckedForAWhile() {
-        long before = lastEvent();
+    /// On a busy machine, calls also time out without a fault. A method that is already unchecked would not report the next fault.
+    private long lastEventWhileAllAreChecked() {
+        var last = new AtomicLong();
+        Await.until(
+                "successful checks",
+                NOTICE.multipliedBy(3),
+                () -> {
+                    last.set(lastEvent());
+                    List<String> states =
+                            ((JavaNode) leader)
+                                    .http("/metrics")
+                                    .orElse("")
+                                    .lines()
+                                    .filter(line -> line.startsWith("pgwatchdog_vip_monitor_ok{"))
+                                    .toList();
+                    return Optional.of(states.toString())
+                            .filter(_ ->
+                                    states.size() < 3
+                                            || states.stream()
+                                                    .anyMatch(line -> line.endsWith(" 0")));
+                });
+        return last.get();
+    }
+
+    /// The fault is reported once for each method, harms nobody, and ends.
+    private void uncheckedForAWhile(Runnable fault) {
+        long before = lastEventWhileAllAreChecked();
+        fault.run();
         Await.until("unchecked", NOTICE, () -> missing(before, "VIP_UNCHECKED", 3));
         assertThat(cluster.leader()).isEqualTo(leader);
         assertThat(cluster.hosts().holders()).as(Safety.ONE_HOLDER).containsExactly(leader.id());
         clientsReach(leader);
         assertThat(since(before, "VIP_UNCHECKED"))
                 .allMatch(event -> event.level().equals("WARN") && event.text().startsWith("[10"));
-        vpc.heal();
-        Await.until("checked", NOTICE, () -> missing(before, "VIP_CHECKED_AGAIN", 3));
         assertThat(since(before, "VIP_UNCHECKED")).hasSize(3);
+        vpc.heal();
+        Await.until(
+                "one recovery for each report",
+                NOTICE,
+                () -> missing(before, "VIP_CHECKED_AGAIN", since(before, "VIP_UNCHECKED").size()));
         assertThat(since(before, "VIP_DRIFT")).isEmpty();
     }
 
