@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.stream.Collectors;
 import org.pgwatchdog.database.WalPosition;
 import org.pgwatchdog.replication.report.Outage;
@@ -47,12 +48,19 @@ public record Choice(
                         .filter(id -> !before.base().replaced().contains(id))
                         .collect(Collectors.toSet());
         Promotions chosen = before.promotions().choosing(epoch(next), successor, confirmers);
+        Set<Integer> redirected = new TreeSet<>(chosen.redirected());
+        if (!before.epoch().awaitsVerificationOf(before.base().primary())) {
+            // The new epoch no longer shows that they were free to follow a verified successor.
+            redirected.addAll(before.base().replaced());
+            redirected.remove(successor.backend());
+        }
         return before.with(
                 next,
-                forced
-                        ? new Promotions(
-                                chosen.epoch(), chosen.superseded(), Map.of(), chosen.redirected())
-                        : chosen);
+                new Promotions(
+                        chosen.epoch(),
+                        chosen.superseded(),
+                        forced ? Map.of() : chosen.confirmers(),
+                        redirected));
     }
 
     /// Only a member with a vote may enter the record.

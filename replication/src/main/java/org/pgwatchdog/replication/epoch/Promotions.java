@@ -18,7 +18,8 @@ import org.pgwatchdog.replication.rules.WalHistory;
 /// @param epoch [Epoch#NONE] while some member cannot store it
 /// @param superseded by backend, how its last epoch has ended
 /// @param confirmers by backend, a timeline on which any commit in its WAL may have been acknowledged
-/// @param redirected the recorded or replaced primaries that a failover has told to fetch WAL, so that they may have a source
+/// @param redirected the recorded or replaced primaries that may have a source, because they were told to fetch WAL or could follow
+///     a verified successor
 public record Promotions(
         Epoch epoch,
         Map<Integer, End> superseded,

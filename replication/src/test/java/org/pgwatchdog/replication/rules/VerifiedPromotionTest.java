@@ -16,6 +16,7 @@ import java.util.function.LongFunction;
 import org.junit.jupiter.api.Test;
 import org.pgwatchdog.database.WalPosition;
 import org.pgwatchdog.replication.epoch.Choice;
+import org.pgwatchdog.replication.epoch.Epoch;
 import org.pgwatchdog.replication.epoch.FullCopy;
 import org.pgwatchdog.replication.epoch.FullRecord;
 import org.pgwatchdog.replication.rules.Report.State;
@@ -48,6 +49,31 @@ final class VerifiedPromotionTest {
                                 .base()
                                 .standbys())
                 .containsExactly(0, 2);
+    }
+
+    /// Backend 0 can have followed the verified successor, which is lost before it has written the record, and is then chosen again.
+    @Test
+    void aRepeatedChoiceRemembersThatAFormerPrimaryMayHaveFollowed() {
+        FullRecord record = choose(SUCCESSOR, Report.unknown(0), SUCCESSOR, cutOff(2, 1, 200));
+        assertThat(record.epoch().exclusive()).isTrue();
+        Epoch verified =
+                record.epoch().verifiedBy(Reports.after(1, 200, Reports.primary(1, 2, 210)));
+        record = record.with(record.base(), record.promotions().with(verified));
+        Report again =
+                Reports.after(1, 200, Reports.synchronous("ANY 1 (a, c)", cutOff(1, 2, 210)));
+
+        for (int choice = 0; choice < 2; choice++) {
+            record =
+                    new Choice(
+                                    record,
+                                    again,
+                                    List.of(Report.unknown(0), again, cutOff(2, 1, 200)),
+                                    false,
+                                    0)
+                            .record(NAMES);
+            assertThat(record.epoch().provesNoCommitOn(1)).as("SAFETY").isFalse();
+            assertThat(record.epoch().exclusive()).as("SAFETY").isFalse();
+        }
     }
 
     /// The record has never named backend 2, as after a site switchover or a forced quorum.
