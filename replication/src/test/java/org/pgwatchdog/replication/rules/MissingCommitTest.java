@@ -170,6 +170,25 @@ final class MissingCommitTest {
                 .allMatch(next -> next.version() == 4);
     }
 
+    @Test
+    void halfOfTheNodesCannotConfirmAVersionOfTheRecord() {
+        assertThat(RecordCopy.isMajority(2, 4)).as("SAFETY").isFalse();
+        assertThat(RecordCopy.isMajority(3, 4)).isTrue();
+    }
+
+    @Test
+    void aBoundIsLimitedToWhatTheEarlierOneImplied() {
+        var later = new WalBound("7", new WalPosition(1, 900), 800);
+
+        assertThat(later.limitedTo(BOUND)).isEqualTo(BOUND);
+        assertThat(BOUND.limitedTo(BOUND)).isEqualTo(BOUND);
+        assertThat(BOUND.limitedTo(later)).isEqualTo(WalBound.NONE);
+        assertThat(new WalBound("7", new WalPosition(2, 900), 0).limitedTo(BOUND))
+                .isEqualTo(WalBound.NONE);
+        assertThat(new WalBound("8", later.confirmed(), 0).limitedTo(BOUND))
+                .isEqualTo(WalBound.NONE);
+    }
+
     private static Succession failover(int lost, boolean forced) {
         return new Succession(
                 NAMES, new Succession.Wish(lost, -1, forced, synchronous(ANY, primary(0, 1, 500))));

@@ -9,10 +9,13 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.pgwatchdog.core.Configs;
 import org.pgwatchdog.core.SoloNode;
@@ -21,6 +24,7 @@ import org.pgwatchdog.core.event.Event;
 import org.pgwatchdog.core.message.FailoverRequest;
 import org.pgwatchdog.core.message.GuardedDatabases;
 import org.pgwatchdog.core.message.LeaseStanding;
+import org.pgwatchdog.core.message.NodeInfo;
 import org.pgwatchdog.core.message.PeerExtension;
 import org.pgwatchdog.core.message.PeerMessage;
 import org.pgwatchdog.core.message.PeerMessageType;
@@ -56,6 +60,7 @@ final class ReplacedPrimaryTest {
     private final Map<Integer, PrimaryPermit> lastPermit = new HashMap<>();
     private SoloNode leader;
     private boolean ordered;
+    private UnaryOperator<PeerExtension> extension = UnaryOperator.identity();
     private LeaseStanding promise = Configs.promised(1, 0);
 
     @BeforeEach
@@ -212,12 +217,68 @@ final class ReplacedPrimaryTest {
         MonotonicTime before = permittedUntil.get(1);
         promise = Configs.promised(2, 2);
         reports.put(2, running(2, 5));
-        handle(leader.hearInfo(30, guarding(2, WatchdogState.STANDBY, reports.get(2), promise)));
+        handle(leader.hearInfo(30, info(2)));
 
         pass(10_000);
 
         assertThat(permittedUntil.get(1)).as("SAFETY").isEqualTo(before);
         assertThat(isPermitted(2)).isTrue();
+    }
+
+    /// Node 1 has led while this leader was frozen, and is now lost. It may have renewed its own permit until just before the election.
+    @ParameterizedTest
+    @CsvSource({
+        "5, 0, 60000, 0",
+        "5, 1200, 60000, 1200",
+        // The last process of node 2 may have promised anything.
+        "5, 0, 500, 1500",
+        // That release reports nothing.
+        "4, 0, 60000, 2000"
+    })
+    void aNewLeaderWaitsForAsLongAsAMajorityMayHaveSupportedAnEarlierPermit(
+            int level, long reported, long age, long expected) {
+        leader.oversleep(Duration.ofSeconds(10));
+        promise = Configs.promised(2, 1);
+        reports.remove(1);
+        reports.put(2, running(2, 5));
+        extension =
+                said ->
+                        new PeerExtension(
+                                level,
+                                said.term(),
+                                said.successor(),
+                                said.lease(),
+                                Optional.of(Duration.ofMillis(age)),
+                                said.databases(),
+                                said.permit(),
+                                Optional.of(Duration.ofMillis(reported))
+                                        .filter(Duration::isPositive));
+        handle(
+                leader.happen(
+                        new Event.LifecheckReported(NodeId.of(1), LifecheckStatus.DEAD, "silent")));
+        handle(leader.hearInfo(30, info(2)));
+        for (int step = 0; step < 100 && leader.snapshot().leaseRemaining().isEmpty(); step++) {
+            pass(STEP.toMillis());
+        }
+        MonotonicTime elected = leader.now();
+
+        for (int step = 0; step < 100 && !isPermitted(2); step++) {
+            pass(STEP.toMillis());
+        }
+
+        long waited = leader.now().since(elected).toMillis() + STEP.toMillis();
+        assertThat(waited).as("SAFETY").isGreaterThanOrEqualTo(expected);
+        assertThat(waited).as("at most until the next beacon").isLessThan(expected + 600);
+    }
+
+    private NodeInfo info(int node) {
+        NodeInfo info = guarding(node, WatchdogState.STANDBY, reports.get(node), promise);
+        return Configs.info(
+                node,
+                info.state(),
+                info.priority(),
+                info.standing().orElseThrow(),
+                info.extension().map(extension));
     }
 
     private void awaitsOnlyThePermit() {
@@ -275,15 +336,13 @@ final class ReplacedPrimaryTest {
     }
 
     private void answer(int node, int id, PeerMessage message) {
-        if (message instanceof PeerMessage.IAmLeader(_, _, var extension)) {
-            long claim = extension.flatMap(PeerExtension::lease).orElseThrow().claim();
+        if (message instanceof PeerMessage.IAmLeader(_, _, var said)) {
+            long claim = said.flatMap(PeerExtension::lease).orElseThrow().claim();
             if (claim > promise.record().term()) {
                 promise = Configs.promised(claim, 0);
             }
             answeredAt.put(List.of(node, id), leader.now());
-            handle(
-                    leader.hearInfo(
-                            id, guarding(node, WatchdogState.STANDBY, reports.get(node), promise)));
+            handle(leader.hearInfo(id, info(node)));
         } else if (message.type() == PeerMessageType.GET_LEADER_DATA) {
             handle(leader.hear(node, id, PeerMessageType.ERROR));
         } else if (message instanceof PeerMessage.BackendStatusData
