@@ -74,6 +74,9 @@
     <module.descriptor.phase>none</module.descriptor.phase>
     <!-- False in the profile own-jdk: Maven on JDK 25 compiles by itself, with a warm compiler (.mvn/jvm.config). -->
     <compiler.fork>true</compiler.fork>
+    <jacoco.version>0.8.16</jacoco.version>
+    <pitest.version>1.30.2</pitest.version>
+    <pitest-junit5.version>1.2.3</pitest-junit5.version>
     <spotless.version>3.11.0</spotless.version>
     <google-java-format.version>2.0.0</google-java-format.version>
 
@@ -408,6 +411,62 @@
               <execution><id>default-resources</id><phase>none</phase></execution>
               <execution><id>default-testResources</id><phase>none</phase></execution>
             </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
+      <!-- Measures which code the tests of each module run; see CONTRIBUTING.md. The agent writes one file for all modules, so that
+           the report of a module also counts the simulations. -->
+      <id>coverage</id>
+      <properties>
+        <jacoco.destFile>${maven.multiModuleProjectDirectory}/target/jacoco.exec</jacoco.destFile>
+        <jacoco.dataFile>${jacoco.destFile}</jacoco.dataFile>
+      </properties>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.jacoco</groupId><artifactId>jacoco-maven-plugin</artifactId><version>${jacoco.version}</version>
+            <executions>
+              <execution>
+                <goals><goal>prepare-agent</goal></goals>
+                <configuration><includes><include>org.pgwatchdog.*</include></includes></configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
+      <!-- Changes the decisions about leases, permits and commits one at a time, and reports the changes that no fast unit test
+           notices; see CONTRIBUTING.md. -->
+      <id>mutation</id>
+      <properties>
+        <targetClasses>org.pgwatchdog.core.cluster.*,org.pgwatchdog.replication.rules.*</targetClasses>
+      </properties>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.pitest</groupId><artifactId>pitest-maven</artifactId><version>${pitest.version}</version>
+            <dependencies>
+              <dependency><groupId>org.pitest</groupId><artifactId>pitest-junit5-plugin</artifactId><version>${pitest-junit5.version}</version></dependency>
+            </dependencies>
+            <executions><execution><phase>test</phase><goals><goal>mutationCoverage</goal></goals></execution></executions>
+            <configuration>
+              <skipTests>false</skipTests>
+              <targetTests><param>org.pgwatchdog.*Test</param></targetTests>
+              <!-- These tests read the sources or the class files, which a mutation leaves unchanged. -->
+              <excludedTestClasses>
+                <param>*PurityTest</param><param>*HouseRulesTest</param><param>*CitationsTest</param><param>*FenceTest</param>
+              </excludedTestClasses>
+              <excludedGroups><param>slow</param><param>night</param></excludedGroups>
+              <failWhenNoMutations>false</failWhenNoMutations>
+              <outputFormats><param>HTML</param><param>CSV</param></outputFormats>
+              <parseSurefireArgLine>false</parseSurefireArgLine>
+              <parseSurefireConfig>false</parseSurefireConfig>
+              <jvmArgs><arg>--enable-native-access=ALL-UNNAMED</arg><arg>-XX:+UseSerialGC</arg><arg>-XX:TieredStopAtLevel=1</arg><arg>-Xmx1g</arg></jvmArgs>
+              <timeoutConstant>10000</timeoutConstant>
+            </configuration>
           </plugin>
         </plugins>
       </build>

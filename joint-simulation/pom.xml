@@ -13,6 +13,8 @@
 
   <properties>
     <test.skip>${test.skip.virtualTime}</test.skip>
+    <!-- The hooks replace classes with versions made from their files, which lack the method that JaCoCo adds. -->
+    <jacoco.skip>true</jacoco.skip>
   </properties>
 
   <dependencies>
