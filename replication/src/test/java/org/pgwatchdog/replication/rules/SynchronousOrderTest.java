@@ -124,6 +124,8 @@ final class SynchronousOrderTest {
         ClusterRecord failover = record.promoting(Reports.cutOff(1, 1, 500), NAMES);
         record = failover;
         rules.noteCopy(failover);
+        assertThat(rules.next(now, view, observe()))
+                .isEqualTo(new Step.Store(ClusterRecord.UNKNOWN, ClusterRecord.UNKNOWN));
         flushed.clear();
 
         run(100);
