@@ -189,7 +189,7 @@ class KeyChangeDaemonTest {
     private ControlAnswer change(int id, String current, Optional<String> wanted)
             throws IOException {
         return ControlClient.exchange(
-                socket(id), new ControlRequest.ChangeKey(current, wanted), LIMIT);
+                socket(id), new ControlRequest.ChangeKey(current, wanted, false), LIMIT);
     }
 
     private Path keyFile(int id) {

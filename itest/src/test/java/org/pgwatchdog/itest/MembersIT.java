@@ -78,10 +78,15 @@ class MembersIT {
                         .as("the primary is not promoted again")
                         .isEqualTo(timeline);
 
+                assertThat(cluster.refusal(primary, "pgwatchdog change-key"))
+                        .contains("nothing was changed", "--override lost-hosts");
+
                 lost.forEach(hosts.network()::plugCable);
                 lost.forEach(cluster::awaitShutOut);
                 cluster.add(lost.getFirst());
                 cluster.awaitSound();
+                assertThat(hosts.sh(primary, "pgwatchdog change-key --override lost-hosts"))
+                        .contains("All 2 nodes use the new key");
             }
         }
     }

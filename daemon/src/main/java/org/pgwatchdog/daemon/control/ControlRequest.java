@@ -93,7 +93,9 @@ public sealed interface ControlRequest {
     ///
     /// @param currentKey proves that the client may read the key
     /// @param newKey empty to have one generated
-    record ChangeKey(String currentKey, Optional<String> newKey) implements ControlRequest {
+    /// @param despiteLostHosts whether the operator has overridden the refusal because of hosts that were declared lost
+    record ChangeKey(String currentKey, Optional<String> newKey, boolean despiteLostHosts)
+            implements ControlRequest {
         @Override
         public String toString() {
             return command();
@@ -198,8 +200,10 @@ public sealed interface ControlRequest {
                     json.put("key", key)
                             .put("request", JsonParser.parseString(OrderJson.text(body)));
             case Database(Order order) -> json.put("order", OrderJson.of(order));
-            case ChangeKey(String currentKey, Optional<String> newKey) ->
-                    json.put("currentKey", currentKey).putIfPresent("newKey", newKey);
+            case ChangeKey(String currentKey, Optional<String> newKey, boolean despiteLostHosts) ->
+                    json.put("currentKey", currentKey)
+                            .putIfPresent("newKey", newKey)
+                            .put("despiteLostHosts", despiteLostHosts);
             case Configure(String key, ConfigurationChange change, boolean apply) ->
                     json.put("key", key)
                             .put("kind", change.kind().name())
@@ -250,7 +254,10 @@ public sealed interface ControlRequest {
                             OrderJson.read(json.object("request").members(), MemberRequest.class));
             case "database" -> new Database(OrderJson.order(json.object("order").members()));
             case "change-key" ->
-                    new ChangeKey(json.text("currentKey"), json.optional("newKey", json::text));
+                    new ChangeKey(
+                            json.text("currentKey"),
+                            json.optional("newKey", json::text),
+                            json.flag("despiteLostHosts"));
             case "configure" ->
                     new Configure(
                             json.text("key"),

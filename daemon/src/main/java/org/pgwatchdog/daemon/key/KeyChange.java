@@ -12,6 +12,7 @@ import org.pgwatchdog.daemon.control.ControlRequest;
 import org.pgwatchdog.daemon.json.JsonOut;
 import org.pgwatchdog.daemon.peer.PeerRequests;
 import org.pgwatchdog.daemon.peer.RequestFailure;
+import org.pgwatchdog.replication.membership.Objection;
 
 /// Directs one run of `pgwatchdog change-key`: takes all nodes through each [KeyStep]. It keeps no state of its own, so any
 /// node can resume an interrupted change.
@@ -32,6 +33,9 @@ public record KeyChange(
         String key;
         try {
             requirePermitted(request);
+            if (!request.despiteLostHosts()) {
+                requireNoLostHosts();
+            }
             for (NodeSnapshot node : cluster.nodes()) {
                 requireCapable(node);
             }
@@ -73,6 +77,18 @@ public record KeyChange(
         Optional<String> objection = request.newKey().flatMap(Keys::objection);
         if (objection.isPresent()) {
             throw new IOException("the new key is refused: " + objection.get());
+        }
+    }
+
+    /// A lost host learns of the forced change only from a node that has its key.
+    private void requireNoLostHosts() throws IOException {
+        if (!expelled.isEmpty()) {
+            throw new IOException(
+                    "force-quorum has declared these hosts lost: "
+                            + String.join(", ", expelled)
+                            + ". With the old key, they could no longer learn that, and would form a second cluster if they returned."
+                            + " Make sure that pgwatchdog and PostgreSQL can never start there again"
+                            + Objection.LOST_HOSTS.toOverride("confirm that"));
         }
     }
 
@@ -152,19 +168,7 @@ public record KeyChange(
                             + " from the old key. To replace that role too, run pgwatchdog setup"
                             + " --update-roles on each host.");
         }
-        warningAbout(expelled).ifPresent(lines::add);
         return String.join("\n", lines);
-    }
-
-    /// A lost host learns of the forced change only from a node that has its key.
-    static Optional<String> warningAbout(List<String> expelled) {
-        return Optional.of(
-                        "WARNING: force-quorum has declared these hosts lost: "
-                                + String.join(", ", expelled)
-                                + ". With the old key, they can no longer learn that. If they return, they can form a second cluster that"
-                                + " accepts writes and assigns the virtual IP. Keep them off the network until you have"
-                                + " disabled pgwatchdog and PostgreSQL there.")
-                .filter(_ -> !expelled.isEmpty());
     }
 
     private static boolean any(List<KeyState> states, KeyState.Password kind) {

@@ -105,7 +105,7 @@ final class OperatorRun {
     }
 
     private Set<Objection> anyOverrides() {
-        Set<Objection> overridden = EnumSet.allOf(Objection.class);
+        Set<Objection> overridden = EnumSet.complementOf(EnumSet.of(Objection.LOST_HOSTS));
         overridden.removeIf(_ -> world.chance.below(3) > 0);
         return overridden;
     }

@@ -17,7 +17,10 @@ public enum Objection {
     NEWER_WAL,
 
     /// A site could not serve the applications.
-    UNFIT_SITE;
+    UNFIT_SITE,
+
+    /// Hosts that `force-quorum` has declared lost could no longer learn of that.
+    LOST_HOSTS;
 
     /// The value of the option `--override`, which is also sent to other nodes.
     public String word() {

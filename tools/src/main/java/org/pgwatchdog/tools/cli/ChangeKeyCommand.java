@@ -1,11 +1,14 @@
 package org.pgwatchdog.tools.cli;
 
 import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.pgwatchdog.daemon.control.ControlAnswer;
 import org.pgwatchdog.daemon.control.ControlRequest;
 import org.pgwatchdog.daemon.json.JsonIn;
+import org.pgwatchdog.replication.membership.Objection;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -34,8 +37,18 @@ final class ChangeKeyCommand extends DaemonCommand {
             })
     private @Nullable String newKey;
 
+    @Option(
+            names = "--override",
+            split = ",",
+            paramLabel = "REASON",
+            description =
+                    "Continue although hosts that force-quorum has declared lost can then no longer learn of that (lost-hosts).")
+    private List<String> overrides = new ArrayList<>();
+
     @Override
     public Integer call() throws IOException, BadConfiguration {
+        boolean despiteLostHosts =
+                !Overrides.parse(this, overrides, Objection.LOST_HOSTS).isEmpty();
         if (!daemon.hasFiles()) {
             throw new BadConfiguration(
                     "pgwatchdog change-key: -f FILE is missing; the command needs the current key");
@@ -47,7 +60,8 @@ final class ChangeKeyCommand extends DaemonCommand {
                                 KeyPrompt.read("New key of the cluster", commandLine().getErr())
                                         .orElse(""))
                         : Optional.ofNullable(newKey);
-        ControlAnswer answer = daemon.ask(new ControlRequest.ChangeKey(current, wanted));
+        ControlAnswer answer =
+                daemon.ask(new ControlRequest.ChangeKey(current, wanted, despiteLostHosts));
         if (!answer.done() || wanted.isPresent()) {
             return print(answer);
         }
