@@ -276,6 +276,7 @@ public final class Daemon {
                 stored,
                 next -> members.apply(next),
                 () -> stack.highestTerm(),
+                () -> stack.promisedUntil().since(clock.get()),
                 () -> reload,
                 () -> control.answer(new ControlRequest.Switchover(OptionalInt.empty())),
                 notices);

@@ -94,6 +94,7 @@ final class DatabaseServices implements AutoCloseable {
             Members members,
             LocalMember.Installer installer,
             LongSupplier highestTerm,
+            Supplier<Duration> remainingPromise,
             Supplier<ServiceHost.Reloader> reloader,
             Supplier<CompletionStage<ControlAnswer>> switchover,
             NoticeLog notices) {}
@@ -115,6 +116,7 @@ final class DatabaseServices implements AutoCloseable {
                                 this::acceptsWrites,
                                 node.installer(),
                                 node.highestTerm(),
+                                node.remainingPromise(),
                                 node.notices()),
                         node.members());
         this.replication =

@@ -16,6 +16,7 @@ import org.pgwatchdog.core.event.Event;
 import org.pgwatchdog.core.message.IpcReply;
 import org.pgwatchdog.core.message.PeerAside;
 import org.pgwatchdog.core.message.PeerMessage;
+import org.pgwatchdog.core.model.MonotonicTime;
 import org.pgwatchdog.core.model.NodeId;
 import org.pgwatchdog.core.model.VoterMemory;
 import org.pgwatchdog.daemon.ending.LeaderEligibility;
@@ -47,6 +48,7 @@ final class ModernStack implements ProtocolStack {
     private final PeerAuthentication authentication;
     private final VoteStore votes;
     private final AtomicLong highestTerm = new AtomicLong();
+    private volatile MonotonicTime promisedUntil = MonotonicTime.ZERO;
     private final Optional<WitnessDriver> witness;
     private final KnownPeers knownPeers;
     private final PeerSecurity security;
@@ -106,8 +108,7 @@ final class ModernStack implements ProtocolStack {
                         HeartbeatDialect.modern(authentication, HeartbeatLayout.HOST_254),
                         this::offer);
         Watchdog watchdog = origin.newCore();
-        Core<Event, Effect> core =
-                Core.of(watchdog).afterEachStep(() -> highestTerm.set(watchdog.highestTerm()));
+        Core<Event, Effect> core = Core.of(watchdog).afterEachStep(() -> publishVotes(watchdog));
         EffectRouter router =
                 new EffectRouter(
                         parts.drivers(),
@@ -199,9 +200,19 @@ final class ModernStack implements ProtocolStack {
         return mesh;
     }
 
+    private void publishVotes(Watchdog watchdog) {
+        highestTerm.set(watchdog.highestTerm());
+        promisedUntil = watchdog.promisedUntil();
+    }
+
     @Override
     public long highestTerm() {
         return highestTerm.get();
+    }
+
+    @Override
+    public MonotonicTime promisedUntil() {
+        return promisedUntil;
     }
 
     @Override

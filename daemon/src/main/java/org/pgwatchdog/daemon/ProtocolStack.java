@@ -8,6 +8,7 @@ import org.pgwatchdog.bridge.conf.WatchdogSettings;
 import org.pgwatchdog.core.event.Event;
 import org.pgwatchdog.core.model.ClusterSnapshot;
 import org.pgwatchdog.core.model.DatabaseEventId;
+import org.pgwatchdog.core.model.MonotonicTime;
 import org.pgwatchdog.core.model.NodeId;
 import org.pgwatchdog.daemon.loop.CoreLoop;
 import org.pgwatchdog.daemon.peer.RequestChannel;
@@ -61,6 +62,11 @@ interface ProtocolStack extends AutoCloseable {
     /// The highest election term that this node has stored before its start, or has heard of since. Returns at once.
     default long highestTerm() {
         return 0;
+    }
+
+    /// Until when a promise to another node keeps this one from becoming the leader; zero if none does. Returns at once.
+    default MonotonicTime promisedUntil() {
+        return MonotonicTime.ZERO;
     }
 
     /// Keeps an earlier release on this host from voting. Blocks.

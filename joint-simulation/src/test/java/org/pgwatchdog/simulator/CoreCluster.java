@@ -198,6 +198,16 @@ public final class CoreCluster {
             return core.highestTerm();
         }
 
+        /// For how long another node may still rely on its promise.
+        public Duration remainingPromise() {
+            return core.promisedUntil().since(life().now());
+        }
+
+        /// Runs `pgwatchdog pause` or `pgwatchdog resume`.
+        public void pause(boolean pause) {
+            life().askOperator(0, new Event.PauseRequested(0, pause));
+        }
+
         private NodeLife life() {
             return Objects.requireNonNull(life);
         }

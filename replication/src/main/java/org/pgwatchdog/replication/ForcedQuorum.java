@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.pgwatchdog.command.scheduling.Scheduler;
 import org.pgwatchdog.command.time.TimeLimit;
 import org.pgwatchdog.command.time.Waits;
@@ -49,10 +50,26 @@ record ForcedQuorum(
     /// The same for the check that precedes the operator's confirmation, which prolongs the outage.
     private static final Duration SURVEY_OF_CHECK = Duration.ofSeconds(1);
 
+    private static final String PAUSED =
+            "the cluster is paused, so it would elect no leader; first run pgwatchdog resume";
+
     /// The lost hosts may have stored versions, and begun epochs, of which no survivor knows.
     private static final long SKIPPED_VERSIONS = 1_000_000_000;
 
     Outlook check(List<Integer> kept, Set<Objection> overridden) throws StepFailure {
+        Outlook outlook = foresee(kept, overridden);
+        Optional<String> delay =
+                leaseOfPause()
+                        .map(rest ->
+                                "the cluster was paused, so the command first waits about "
+                                        + rest.plusMillis(999).toSeconds()
+                                        + " s for the end of the lost leader's lease");
+        return new Outlook(
+                Stream.concat(outlook.consequences().stream(), delay.stream()).toList(),
+                exchange.node().isPaused() ? PAUSED : outlook.refusal());
+    }
+
+    private Outlook foresee(List<Integer> kept, Set<Objection> overridden) throws StepFailure {
         if (isRepeated(kept)) {
             requireAnswers(kept, exchange.askAll());
             return new Outlook(
@@ -148,7 +165,11 @@ record ForcedQuorum(
 
     /// See [MemberChanges#force].
     String run(List<Integer> kept, Set<Objection> overridden) throws StepFailure {
-        if (isRepeated(kept)) {
+        boolean isRepeated = isRepeated(kept);
+        if (exchange.node().isPaused()) {
+            throw StepFailure.of(PAUSED);
+        }
+        if (isRepeated) {
             requireAnswers(kept, exchange.askAll());
             if (needsPromotion(kept)) {
                 require(plan(kept, SURVEY), overridden);
@@ -176,10 +197,10 @@ record ForcedQuorum(
     private ClusterRecord awaitElection() throws StepFailure {
         exchange.node().confirmSite();
         exchange.keepUp();
-        if (!Waits.until(ELECTION, PAUSE, () -> cluster.view().inTouch())) {
+        Duration limit = ELECTION.plus(leaseOfPause().orElse(Duration.ZERO));
+        if (!Waits.until(limit, PAUSE, () -> cluster.view().inTouch())) {
             throw StepFailure.of(
-                    "the remaining hosts have not elected a leader yet; repeat the command. If the cluster is paused, first run pgwatchdog resume;"
-                            + " the lease of the lost leader can then last for five more minutes");
+                    "the remaining hosts have not elected a leader yet; repeat the command");
         }
         retireWitness();
         ClusterRecord record = databases.records().read();
@@ -228,10 +249,22 @@ record ForcedQuorum(
     /// A lost host may have renewed its lease just before it fell silent.
     private ForcedPlan awaitExpiry(List<Integer> kept, Set<Objection> overridden)
             throws StepFailure {
-        requireOnlySurvivors(kept);
+        watchSurvivors(kept, new TimeLimit(leaseOfPause().orElse(Duration.ZERO)));
         var time = new TimeLimit(exchange.node().expiry());
         ForcedPlan plan = plan(kept, SURVEY);
         require(plan, overridden);
+        watchSurvivors(kept, time);
+        return plan;
+    }
+
+    /// By how much the lease of a leader that was lost during a pause outlasts an ordinary one; empty if it does not.
+    private Optional<Duration> leaseOfPause() {
+        return Optional.of(exchange.node().remainingPromise().minus(exchange.node().expiry()))
+                .filter(Duration::isPositive);
+    }
+
+    /// Waits for this time, and fails as soon as a host answers that is not kept.
+    private void watchSurvivors(List<Integer> kept, TimeLimit time) throws StepFailure {
         requireOnlySurvivors(kept);
         while (!time.spent()) {
             if (!Waits.sleep(PAUSE)) {
@@ -239,7 +272,6 @@ record ForcedQuorum(
             }
             requireOnlySurvivors(kept);
         }
-        return plan;
     }
 
     /// A host that cannot be reached may still reach the witness store.

@@ -29,6 +29,11 @@ interface SimulatedCore<E, F, S> extends StepwiseCore<E, F> {
         return 0;
     }
 
+    /// See [Watchdog#promisedUntil]; zero for a core without promises.
+    default MonotonicTime promisedUntil() {
+        return MonotonicTime.ZERO;
+    }
+
     /// Creates the core for one process of a node.
     @FunctionalInterface
     interface Maker {
@@ -53,6 +58,11 @@ interface SimulatedCore<E, F, S> extends StepwiseCore<E, F> {
             @Override
             public long highestTerm() {
                 return watchdog.highestTerm();
+            }
+
+            @Override
+            public MonotonicTime promisedUntil() {
+                return watchdog.promisedUntil();
             }
         };
     }
@@ -116,6 +126,11 @@ interface SimulatedCore<E, F, S> extends StepwiseCore<E, F> {
         @Override
         public long highestTerm() {
             return real.highestTerm();
+        }
+
+        @Override
+        public MonotonicTime promisedUntil() {
+            return real.promisedUntil();
         }
     }
 }

@@ -61,4 +61,9 @@ public final class Watchdog implements StepwiseCore<Event, Effect> {
     public long highestTerm() {
         return cluster.voter().known();
     }
+
+    /// Until when a promise to another node keeps this one from becoming the leader; zero if none does.
+    public MonotonicTime promisedUntil() {
+        return cluster.voter().boundUntil(cluster.localId());
+    }
 }

@@ -79,6 +79,7 @@ public final class LocalMember implements MemberNode {
     /// @param settings returns the settings in force
     /// @param acceptsWrites whether a primary on this host may accept writes
     /// @param highestTerm returns the highest election term of which this node knows
+    /// @param remainingPromise see [MemberNode#remainingPromise]
     public record Node(
             RunOptions options,
             Supplier<WatchdogSettings> settings,
@@ -88,6 +89,7 @@ public final class LocalMember implements MemberNode {
             BooleanSupplier acceptsWrites,
             Installer installer,
             LongSupplier highestTerm,
+            Supplier<Duration> remainingPromise,
             NoticeLog notices) {}
 
     /// @param installed the content of the [MembersFile]
@@ -345,6 +347,16 @@ public final class LocalMember implements MemberNode {
         WatchdogConfig.Lease lease =
                 node.settings().get().cluster().lease().orElseThrow().shortest();
         return lease.deadtime().plus(lease.linger());
+    }
+
+    @Override
+    public Duration remainingPromise() {
+        return node.remainingPromise().get();
+    }
+
+    @Override
+    public boolean isPaused() {
+        return snapshot().filter(ClusterSnapshot::paused).isPresent();
     }
 
     @Override

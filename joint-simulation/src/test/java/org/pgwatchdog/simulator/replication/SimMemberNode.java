@@ -201,4 +201,14 @@ record SimMemberNode(SimDaemon daemon) implements MemberNode {
     public Duration expiry() {
         return Duration.ofSeconds(8);
     }
+
+    @Override
+    public Duration remainingPromise() {
+        return core().remainingPromise();
+    }
+
+    @Override
+    public boolean isPaused() {
+        return core().snapshot().paused();
+    }
 }

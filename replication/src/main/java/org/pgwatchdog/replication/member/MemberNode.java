@@ -44,8 +44,14 @@ public interface MemberNode {
     /// Whether this node holds the lease in a term of this generation.
     boolean leadsIn(long generation);
 
-    /// The longest time for which a host can keep a lease, a permit or an address after it has lost the majority.
+    /// The longest time for which a host can keep a lease, a permit or an address after it has lost the majority, unless the cluster was paused.
     Duration expiry();
+
+    /// For how long another node may still rely on this node's promise; not positive if none does. After a pause, this exceeds [#expiry].
+    Duration remainingPromise();
+
+    /// Whether an operator has paused the elections. This is also known without a leader.
+    boolean isPaused();
 
     /// Whether the operator has chosen how many standbys confirm each commit. Otherwise, that follows the number of members.
     boolean keepsConfirmations();
