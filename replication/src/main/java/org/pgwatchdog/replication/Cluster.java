@@ -26,6 +26,11 @@ public interface Cluster {
         return false;
     }
 
+    /// The term in which this node leads and holds the lease; zero if it does not.
+    default long leaseTerm() {
+        return 0;
+    }
+
     /// Whether this node is in maintenance mode, in which it leaves the servers to the operator. Returns at once.
     default boolean isInMaintenance() {
         return false;

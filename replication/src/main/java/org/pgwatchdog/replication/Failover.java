@@ -12,6 +12,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.IntPredicate;
 import org.pgwatchdog.command.scheduling.Scheduler;
 import org.pgwatchdog.command.time.TimeLimit;
 import org.pgwatchdog.command.time.Waits;
@@ -75,6 +76,7 @@ final class Failover {
     private Epoch epoch = Epoch.NONE;
 
     private Report lastPrimary;
+    private IntPredicate isUnreplaced = _ -> false;
     private boolean maintenance;
     private boolean planned;
     private boolean keepsWalOfVoters;
@@ -123,6 +125,16 @@ final class Failover {
     /// See [Circumstances#keepsWalOfVoters].
     void keepsWalOfVoters() {
         keepsWalOfVoters = true;
+    }
+
+    /// See [Circumstances#lastPrimaryIsCertain].
+    void knowsLastPrimary(IntPredicate unreplaced) {
+        isUnreplaced = unreplaced;
+    }
+
+    /// Whether it has told a server to become the primary.
+    boolean hasPromoted() {
+        return promoted;
     }
 
     /// Makes this the continuation of the cluster's own failover, which has ended without a primary.
@@ -500,6 +512,7 @@ final class Failover {
                 unfenced,
                 maintenance,
                 lastPrimary,
+                isUnreplaced.test(lastPrimary.backend()),
                 record.base(),
                 record.promotions().with(epoch),
                 record::admitsAsPrimary,

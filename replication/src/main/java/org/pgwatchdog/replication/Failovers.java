@@ -24,6 +24,12 @@ final class Failovers {
     /// The last failover, if it was the cluster's own and has found no successor.
     private volatile @Nullable Failover unsuccessful;
 
+    /// The primary that this leader has last seen running, until a failover promotes a server.
+    private volatile @Nullable Sighting sighting;
+
+    /// @param term the term in which this node held the lease before it asked the server
+    private record Sighting(int backend, long term) {}
+
     Failovers(ClusterServers databases, Cluster cluster, SlowServers slowServers) {
         this.databases = databases;
         this.cluster = cluster;
@@ -48,6 +54,24 @@ final class Failovers {
     void forget() {
         lost = -1;
         obstacle = "";
+    }
+
+    /// Notes that the cluster's primary is running.
+    ///
+    /// @param term see [Cluster#leaseTerm]
+    void primaryRuns(int backend, long term) {
+        forget();
+        sighting = term > 0 ? new Sighting(backend, term) : null;
+    }
+
+    /// Notes that an operator may choose another primary.
+    void maintenanceIsOn() {
+        sighting = null;
+    }
+
+    /// Only the leader promotes, so the primary that it has seen remains the last one for as long as its term lasts.
+    private boolean isUnreplaced(int backend) {
+        return new Sighting(backend, cluster.leaseTerm()).equals(sighting);
     }
 
     /// Notes that the lost server is back. Another leader may have promoted it since.
@@ -86,6 +110,7 @@ final class Failovers {
     /// Creates a failover for a cluster without a primary. It takes over the findings of the cluster's own one.
     Failover forVacancy(int preferred) {
         Failover failover = create(lost, preferred, false, true);
+        failover.knowsLastPrimary(backend -> backend == preferred && isUnreplaced(backend));
         Failover earlier = unsuccessful;
         if (lost >= 0 && earlier != null) {
             failover.continueAfter(earlier);
@@ -107,6 +132,9 @@ final class Failovers {
         Report former = databases.lastPrimary();
         unsuccessful = null;
         Reply reply = failover.run(limit);
+        if (failover.hasPromoted()) {
+            sighting = null;
+        }
         if (failover.isOvertaken()) {
             return reply;
         }

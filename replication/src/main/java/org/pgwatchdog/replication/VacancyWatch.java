@@ -91,12 +91,16 @@ final class VacancyWatch {
             // The failover finds the recorded primary, or replaces it.
             return true;
         }
+        long term = cluster.leaseTerm();
         Report primary =
                 view.primary() < 0
                         ? Report.of(-1, Report.State.STANDBY)
                         : databases.lookUnlessSilent(view.primary());
         if (primary.is(Report.State.PRIMARY)) {
-            failovers.forget();
+            failovers.primaryRuns(primary.backend(), term);
+        }
+        if (cluster.isInMaintenance()) {
+            failovers.maintenanceIsOn();
         }
         boolean hasNoVoters =
                 Outage.isLasting(primary)

@@ -37,6 +37,11 @@ public record Leadership(ClusterSnapshot state) {
         return isLocal() && state.term() > 0 && state.leaseRemaining().isEmpty();
     }
 
+    /// The term in which this node leads and holds the lease; zero if it does not.
+    public long leaseTerm() {
+        return isLocal() && state.leaseRemaining().isPresent() ? state.term() : 0;
+    }
+
     /// Whether that node may carry out a failover now. A leader that was cut off or frozen may not.
     public boolean permitsFailoverBy(NodeId node) {
         return exists()

@@ -131,6 +131,11 @@ final class NodeCluster implements DaemonCluster, Nodes {
         return leadership().filter(Leadership::hasLostLease).isPresent();
     }
 
+    @Override
+    public long leaseTerm() {
+        return leadership().map(Leadership::leaseTerm).orElse(0L);
+    }
+
     /// Whether that node may carry out a failover now. A leader that was cut off or frozen may not.
     boolean mayFailOver(NodeId who) {
         return leadership().filter(now -> now.permitsFailoverBy(who)).isPresent();

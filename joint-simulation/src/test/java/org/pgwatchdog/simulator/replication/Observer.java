@@ -78,6 +78,7 @@ final class Observer {
                 real.unfenced(),
                 real.maintenance(),
                 real.lastPrimary(),
+                real.lastPrimaryIsCertain(),
                 real.record().with(none, Set.of()),
                 real.promotions(),
                 real.admitted(),

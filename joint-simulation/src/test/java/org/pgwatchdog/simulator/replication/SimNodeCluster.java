@@ -68,6 +68,11 @@ record SimNodeCluster(SimDaemon daemon) implements DaemonCluster, EvidenceSource
     }
 
     @Override
+    public long leaseTerm() {
+        return new Leadership(node().core.snapshot()).leaseTerm();
+    }
+
+    @Override
     public boolean hasDaemon(int backend) {
         return backend >= 0;
     }

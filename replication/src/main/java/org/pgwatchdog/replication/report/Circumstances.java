@@ -12,6 +12,7 @@ import org.pgwatchdog.replication.rules.Report;
 /// @param unfenced whether the lost primary may still be running, because its host has no pgwatchdog that could fence it
 /// @param maintenance whether this node is in maintenance mode
 /// @param lastPrimary the last report of a primary that any node has seen
+/// @param lastPrimaryIsCertain whether that server has not been replaced since, because this node has led without interruption
 /// @param record the cluster record, which must have been read before the reports
 /// @param promotions what that record, or else this failover, knows about promotions
 /// @param admitted the backends that the next version of that record may name as the primary
@@ -22,6 +23,7 @@ public record Circumstances(
         boolean unfenced,
         boolean maintenance,
         Report lastPrimary,
+        boolean lastPrimaryIsCertain,
         ClusterRecord record,
         Promotions promotions,
         IntPredicate admitted,

@@ -66,6 +66,7 @@ public final class Rehearsal {
                         false,
                         false,
                         primary,
+                        false,
                         record,
                         Promotions.NONE,
                         _ -> true,

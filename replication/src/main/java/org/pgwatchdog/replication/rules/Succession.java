@@ -72,6 +72,7 @@ public final class Succession {
     private boolean planned;
     private boolean unfenced;
     private boolean keepsVoters;
+    private boolean lastPrimaryIsCertain;
     private IntPredicate besideLeader = _ -> false;
     private IntPredicate admitted = _ -> true;
 
@@ -281,6 +282,7 @@ public final class Succession {
         unfenced = now.unfenced() && wish.lost() >= 0;
         maintenanceIs(now.maintenance());
         primaryWasLast(now.lastPrimary());
+        lastPrimaryIsCertain = now.lastPrimaryIsCertain();
         recordIs(now.record());
         promotionsAre(now.promotions());
         chooseOnlyAmong(now.admitted());
@@ -742,8 +744,20 @@ public final class Succession {
     /// The servers that do not respond and may have been the last primary.
     private Stream<Report> silentCandidates(List<Report> all) {
         return all.stream()
-                .filter(one -> one.is(State.UNKNOWN))
+                .filter(one -> one.is(State.UNKNOWN) && !includesLastPrimary(all))
                 .filter(one -> !record.isInUse() || one.backend() == record.primary());
+    }
+
+    /// Whether the last primary is known without a record, and is among these servers as a standby with all its WAL. No other server
+    /// can then have later commits.
+    private boolean includesLastPrimary(List<Report> servers) {
+        Report last = wish.lastPrimary();
+        return lastPrimaryIsCertain
+                && !record.isInUse()
+                && (promoted < 0 || promoted == last.backend())
+                && servers.stream()
+                        .filter(one -> one.backend() == last.backend() && one.is(State.STANDBY))
+                        .anyMatch(one -> !WalEnd.isDamaged(one) && one.hasAllOf(last));
     }
 
     /// Returns the system identifier in the record or of the last primary or, if both are unknown, the identifier that the
@@ -1044,7 +1058,9 @@ public final class Succession {
                     Obstacle.possibleLoss("too few nodes answer to read the cluster record"));
         }
         if (wish.lost() < 0 && !loss.isRecorded()) {
-            return new LossWithoutRecord(loss).unknownPrimaryAmong(unknown, limits);
+            return includesLastPrimary(loss.standbys())
+                    ? Optional.empty()
+                    : new LossWithoutRecord(loss).unknownPrimaryAmong(unknown, limits);
         }
         for (Report one : unknown) {
             if (isWorthWaitingFor(one, loss) && elapsed.compareTo(PATIENCE) < 0) {

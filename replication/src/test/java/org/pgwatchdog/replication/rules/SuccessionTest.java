@@ -136,6 +136,7 @@ final class SuccessionTest {
                         false,
                         false,
                         NO_REPORT,
+                        false,
                         ClusterRecord.NONE,
                         Promotions.NONE,
                         backend -> backend != 0,
