@@ -148,10 +148,7 @@ public record DivergedWal(
 
     /// Sets a segment aside until [#returnCommonSegments]. The source must not have it, because `pg_rewind` would then write to it.
     void setAside(DataDirectory data, Path segment) throws IOException {
-        Path place = directory.resolve(SET_ASIDE);
-        if (!Files.exists(place)) {
-            Disk.createDirectory(place, data.path());
-        }
+        Path place = placeForSegments(data);
         Path link = place.resolve(Disk.name(segment));
         try {
             DurableFiles.syncName(Files.createLink(link, segment));
@@ -161,7 +158,23 @@ public record DivergedWal(
         }
     }
 
-    /// Returns the segments from before the divergence to `pg_wal`, from which `pg_rewind` removes what the source no longer has.
+    /// The same for a file that has been restored from the archive under another name.
+    void setAsideCopy(DataDirectory data, Path file, String name) throws IOException {
+        Path place = placeForSegments(data);
+        checkRoom(place, Files.size(file));
+        Disk.fileIn(data.path()).applyTo(file);
+        Disk.copy(file, place.resolve(name));
+    }
+
+    private Path placeForSegments(DataDirectory data) throws IOException {
+        Path place = directory.resolve(SET_ASIDE);
+        if (!Files.exists(place)) {
+            Disk.createDirectory(place, data.path());
+        }
+        return place;
+    }
+
+    /// Returns the segments from before the divergence, and the others that were set aside, to `pg_wal`, from which `pg_rewind` removes what the source no longer has.
     /// Those that had not been archived get that status again.
     void returnCommonSegments(DataDirectory data) throws IOException {
         Path wal = data.path().resolve("pg_wal");
@@ -173,6 +186,10 @@ public record DivergedWal(
                         file -> {
                             step.noteActivity(file.hashCode());
                             if (SegmentNames.isSegment(file)) {
+                                if (endOf(file) > divergence.offset()) {
+                                    // It has come from the archive.
+                                    new ArchiveStatus(data).exclude(Disk.name(file));
+                                }
                                 Disk.move(file, wal.resolve(Disk.name(file)));
                             }
                         });

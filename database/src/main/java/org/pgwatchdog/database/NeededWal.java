@@ -68,6 +68,17 @@ final class NeededWal {
         }
     }
 
+    /// Sets the first segment of each later timeline aside, if only the archive has it. Whenever `restore_command` failed for that
+    /// segment, PostgreSQL would replay the abandoned one of the previous timeline, which `pg_rewind` leaves in `pg_wal`.
+    void fetchFirstSegments(RestoredWal archive, DivergedWal kept) throws IOException {
+        for (long number :
+                ancestors.stream().map(end -> end.offset() / names.size()).distinct().toList()) {
+            if (number >= diverged && needsArchive(number)) {
+                archive.require(name(number), file -> kept.setAsideCopy(data, file, name(number)));
+            }
+        }
+    }
+
     /// The primary's `pg_wal` can be much larger than this one, because its slot has retained WAL for this server.
     void checkRoom() throws IOException {
         AtomicLong more = new AtomicLong(primary.count());

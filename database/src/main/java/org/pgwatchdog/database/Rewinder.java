@@ -78,6 +78,7 @@ public final class Rewinder implements ServerRewind {
         needed.checkAvailable(archive);
         DivergedWal kept = keep(plan.get());
         needed.preserveIn(kept);
+        needed.fetchFirstSegments(archive, kept);
         needed.checkRoom();
         return Optional.of(kept);
     }

@@ -355,6 +355,40 @@ class RewindTest {
         }
     }
 
+    /// Only the archive has the first segment of the new timeline. PostgreSQL would fall back on the abandoned segment of the old one.
+    @Test
+    void rewoundServerReplaysNoAbandonedWalWhileTheArchiveFails() throws Exception {
+        try (Trio trio = new Trio("restore_command = 'cp ../archive/%f %p'").form()) {
+            trio.paused = true;
+            trio.sql(0, "CREATE TABLE other (n int); CHECKPOINT; INSERT INTO written VALUES (1)");
+            cutOffWith(trio, "1", 1, 2);
+            trio.sql(
+                    0, "INSERT INTO other SELECT generate_series(1, 9000); SELECT pg_switch_wal()");
+            trio.stop(0, "immediate");
+            promote(trio, 1);
+            String first = trio.sql(1, "SELECT pg_walfile_name(pg_switch_wal())");
+            trio.sh("mkdir archive; mv d1/pg_wal/%s archive".formatted(first));
+            trio.sql(1, "INSERT INTO written VALUES (3); CHECKPOINT");
+            trio.sh("rm -f d1/pg_wal/00000001????????????????");
+            rewind(trio, 0);
+
+            // With so few buffers, the replayed pages reach the disk.
+            trio.sh("echo shared_buffers = 128kB >>d0/postgresql.conf");
+            trio.sh("mv archive unreachable; : >log0; pg_ctl -D d0 -W -l log0 start");
+            trio.until(
+                    "the end of its WAL",
+                    () -> trio.sh("cat log0").matches("(?s).*(waiting for WAL|invalid record).*"));
+            trio.server(0).stop();
+            trio.sh("mv unreachable archive");
+            trio.server(0).start(false);
+            trio.paused = false;
+
+            trio.awaitFollowing(0);
+            assertThat(trio.sql(0, "SELECT count(*) FROM other")).as(Trio.ROWS).isEqualTo("0");
+            trio.until(Trio.ROWS, () -> trio.rows(0).equals("1,3"));
+        }
+    }
+
     private static RewindRefusal refusalAfter(Trio trio, String script, boolean permanent)
             throws Exception {
         trio.sh(script);

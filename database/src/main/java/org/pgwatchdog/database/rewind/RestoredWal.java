@@ -72,17 +72,26 @@ public final class RestoredWal {
 
     /// Checks that the archive has a segment that the rewound server will replay. The segment is not kept.
     public void require(String name) throws IOException {
+        require(name, _ -> {});
+    }
+
+    /// The same, and passes on a temporary file with the segment.
+    public void require(String name, Disk.Visitor use) throws IOException {
         String need =
                 "after a rewind, it would need the WAL segment "
                         + name
                         + ", which the primary has removed";
         String command = requiredCommand(need);
-        try (LongStep _ = LongStep.begin(data.path(), LongStep.Kind.WAL_COPY)) {
-            download(command, name);
-        } catch (IOException e) {
-            throw unavailable(need, e);
+        Path temporary = data.path().resolve(TEMPORARY);
+        try {
+            try (LongStep _ = LongStep.begin(data.path(), LongStep.Kind.WAL_COPY)) {
+                download(command, name);
+            } catch (IOException e) {
+                throw unavailable(need, e);
+            }
+            use.visit(temporary);
         } finally {
-            DurableFiles.delete(data.path().resolve(TEMPORARY));
+            DurableFiles.delete(temporary);
         }
     }
 
