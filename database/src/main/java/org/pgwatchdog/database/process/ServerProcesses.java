@@ -10,7 +10,7 @@ import java.util.stream.Stream;
 /// Finds the background processes of a server by their titles, which is also possible while it accepts no connections.
 public record ServerProcesses(Postmaster postmaster) {
     /// What can follow the name of a background process. The title of a session has a database and a client there.
-    private static final String ACTIVITY = "( +(recovering|waiting|performing)\\b.*)?";
+    private static final String ACTIVITY = "( (recovering|waiting|performing)\\b.*)?";
 
     /// Finds a background process.
     ///

@@ -55,10 +55,13 @@ public final class WalReceivers {
                 .filter(child -> TITLE.matcher(titleOf(child)).matches());
     }
 
+    /// Returns the title with single spaces. PostgreSQL 12 has three after the kind of a background process.
     public static String titleOf(ProcessHandle process) {
         try {
             Path file = ProcessStat.file(process.pid(), "cmdline");
-            return Files.readString(file, StandardCharsets.ISO_8859_1).replace('\0', ' ').strip();
+            return Files.readString(file, StandardCharsets.ISO_8859_1)
+                    .replaceAll("[\\x00 ]+", " ")
+                    .strip();
         } catch (IOException _) {
             return ""; // It has ended.
         }
