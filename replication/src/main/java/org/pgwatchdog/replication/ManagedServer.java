@@ -354,10 +354,16 @@ final class ManagedServer implements AutoCloseable {
         }
     }
 
+    /// Call this before the server is started with a source or with other files.
+    void forgetCutOff() {
+        silent.forget();
+        cutOffInFile = false;
+    }
+
     /// Makes a change during which its files say nothing.
     void repair(Change change) throws StepFailure, IOException, SessionException {
         repairing = true;
-        silent.forget();
+        forgetCutOff();
         try {
             change.make();
             promotion.clear();

@@ -135,7 +135,7 @@ final class TimelineSwitch {
         }
         boolean removed = files().stopAndTruncate(switchPoint);
         if (removed) {
-            database.silent().forget();
+            database.forgetCutOff();
             database.promotion().clear();
             boolean _ = server.receiveFrom(upstream);
             // The archive may have the same part of the record.

@@ -225,6 +225,9 @@ final class ArchivedWalTest {
                 Faults.inSynchronousCluster(
                         "restore_command = 'touch ../fetched-by-${PWD##*/}; false'")) {
             Trio trio = faults.trio();
+            assumeTrue(
+                    trio.report(0).server().version() >= 14,
+                    "needs a restore_command that a reload changes");
             trio.paused = true;
             trio.stop(0, "fast");
             trio.server(0).start(false);

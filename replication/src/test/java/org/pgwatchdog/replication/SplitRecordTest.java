@@ -1,6 +1,7 @@
 package org.pgwatchdog.replication;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.util.List;
 import org.junit.jupiter.api.Tag;
@@ -74,6 +75,9 @@ final class SplitRecordTest {
     void aStandbyThatWaitsForTheNewTimelineIsStillOnItsOwn() throws Exception {
         try (Faults faults = new Faults(new Trio().form())) {
             Trio trio = faults.trio();
+            assumeTrue(
+                    trio.report(0).server().version() >= ManagedServer.RELOADS,
+                    "needs a primary_conninfo that a reload changes");
             losePrimaryWithinRecord(faults, 1);
             trio.sql(1, "SELECT pg_promote()");
             trio.sql(1, "INSERT INTO written VALUES (1)");
