@@ -41,6 +41,8 @@ final class Promoter {
     /// A server that has made no progress for this time and is not a primary has been restarted, and has forgotten the request.
     private static final Duration PROMOTION_FORGOTTEN = Duration.ofMinutes(1);
 
+    private static final int SUMMARIZES_WAL_SINCE = 17;
+
     private final Roster roster;
 
     private final ManagedServer database;
@@ -165,7 +167,7 @@ final class Promoter {
                 throw e;
             }
         }
-        if (!Polling.until(PROMOTION, session::isPrimary)) {
+        if (!Polling.until(PROMOTION, () -> hasBecomePrimary(before))) {
             throw StepFailure.of("backend " + backend + " is still being promoted");
         }
         promoting = false;
@@ -173,6 +175,14 @@ final class Promoter {
         if (before.is(Report.State.STARTING)) {
             createSlots(database.report());
         }
+    }
+
+    private boolean hasBecomePrimary(Report before) throws SessionException {
+        boolean done = session.isPrimary();
+        if (!done && before.server().version() >= SUMMARIZES_WAL_SINCE) {
+            session.wakeWalSummarizer();
+        }
+        return done;
     }
 
     private void createSlots(Report own) throws StepFailure {

@@ -160,6 +160,10 @@ record SimSession(SimDaemon daemon, SimPostgres server) implements ServerSession
         executeIf(() -> server.standby, server::promote);
     }
 
+    /// The model has no WAL summarizer.
+    @Override
+    public void wakeWalSummarizer() {}
+
     @Override
     public void checkpoint() throws SessionException {
         daemon.spend(10, 300);

@@ -231,6 +231,16 @@ public final class SqlSession implements ServerSession {
         sql.ask("SELECT pg_promote(false)", Sql.WRITE);
     }
 
+    /// PostgreSQL does not wake it for a promotion, and on a quiet server it sleeps for up to 30 s.
+    @Override
+    public void wakeWalSummarizer() throws SessionException {
+        var _ =
+                sql.tryAsk(
+                        "SELECT pg_reload_conf() FROM pg_stat_activity startup, pg_stat_activity summarizer"
+                                + " WHERE startup.backend_type = 'startup' AND startup.wait_event = 'WalSummaryReady'"
+                                + " AND summarizer.wait_event = 'WalSummarizerWal'");
+    }
+
     @Override
     public void checkpoint() throws SessionException {
         checkpoints.write();
