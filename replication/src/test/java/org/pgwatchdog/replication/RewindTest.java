@@ -377,7 +377,7 @@ class RewindTest {
             trio.sh("mv archive unreachable; : >log0; pg_ctl -D d0 -W -l log0 start");
             trio.until(
                     "the end of its WAL",
-                    () -> trio.sh("cat log0").matches("(?s).*(waiting for WAL|invalid record).*"));
+                    () -> trio.sh("cat log0").matches("(?s).*redo starts.*3[.]history.*"));
             trio.server(0).stop();
             trio.sh("mv unreachable archive");
             trio.server(0).start(false);
