@@ -41,7 +41,8 @@ final class Promoter {
     /// A server that has made no progress for this time and is not a primary has been restarted, and has forgotten the request.
     private static final Duration PROMOTION_FORGOTTEN = Duration.ofMinutes(1);
 
-    private static final int SUMMARIZES_WAL_SINCE = 17;
+    /// From this version on, a promotion can wait for background processes.
+    private static final int WAITS_FOR_WORKERS_SINCE = 17;
 
     private final Roster roster;
 
@@ -179,8 +180,8 @@ final class Promoter {
 
     private boolean hasBecomePrimary(Report before) throws SessionException {
         boolean done = session.isPrimary();
-        if (!done && before.server().version() >= SUMMARIZES_WAL_SINCE) {
-            session.wakeWalSummarizer();
+        if (!done && before.server().version() >= WAITS_FOR_WORKERS_SINCE) {
+            session.unblockPromotion();
         }
         return done;
     }

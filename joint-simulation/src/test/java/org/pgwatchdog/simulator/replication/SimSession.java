@@ -160,9 +160,9 @@ record SimSession(SimDaemon daemon, SimPostgres server) implements ServerSession
         executeIf(() -> server.standby, server::promote);
     }
 
-    /// The model has no WAL summarizer.
+    /// The model has no WAL summarizer and no slot synchronization.
     @Override
-    public void wakeWalSummarizer() {}
+    public void unblockPromotion() {}
 
     @Override
     public void checkpoint() throws SessionException {

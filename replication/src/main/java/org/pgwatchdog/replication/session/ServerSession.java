@@ -68,8 +68,8 @@ public interface ServerSession extends AutoCloseable {
     /// Requests a promotion, and does not wait for it.
     void promote() throws SessionException;
 
-    /// Wakes the WAL summarizer if it sleeps while a promotion waits for it.
-    void wakeWalSummarizer() throws SessionException;
+    /// Wakes the WAL summarizer or terminates the slot synchronization, if a promotion waits for that process.
+    void unblockPromotion() throws SessionException;
 
     /// Writes a checkpoint, or a restartpoint on a standby. Waits as long as it makes progress.
     void checkpoint() throws SessionException;

@@ -42,6 +42,16 @@ public final class SqlSession implements ServerSession {
     private static final String TEST_WRITE =
             "SELECT pg_current_wal_insert_lsn() - '0/0' FROM lo_unlink(lo_create(0))";
 
+    /// PostgreSQL does not wake the WAL summarizer for a promotion, and on a quiet server it sleeps for up to 30 s. Before 17.10 and
+    /// 18.4, the slot synchronization can ignore the promotion for as long as it waits for a lost primary.
+    private static final String UNBLOCK_PROMOTION =
+            """
+            SELECT CASE WHEN other.backend_type = 'slotsync worker' THEN pg_terminate_backend(other.pid) ELSE pg_reload_conf() END
+            FROM pg_stat_activity startup, pg_stat_activity other WHERE startup.backend_type = 'startup' AND CASE startup.wait_event
+              WHEN 'WalSummaryReady' THEN other.wait_event = 'WalSummarizerWal'
+              WHEN 'ReplicationSlotsyncShutdown' THEN other.backend_type = 'slotsync worker' END\
+            """;
+
     /// A test commit that takes longer is [late][TestCommit#LATE].
     private static final Duration PROMPT = Duration.ofSeconds(1);
 
@@ -231,14 +241,9 @@ public final class SqlSession implements ServerSession {
         sql.ask("SELECT pg_promote(false)", Sql.WRITE);
     }
 
-    /// PostgreSQL does not wake it for a promotion, and on a quiet server it sleeps for up to 30 s.
     @Override
-    public void wakeWalSummarizer() throws SessionException {
-        var _ =
-                sql.tryAsk(
-                        "SELECT pg_reload_conf() FROM pg_stat_activity startup, pg_stat_activity summarizer"
-                                + " WHERE startup.backend_type = 'startup' AND startup.wait_event = 'WalSummaryReady'"
-                                + " AND summarizer.wait_event = 'WalSummarizerWal'");
+    public void unblockPromotion() throws SessionException {
+        var _ = sql.tryAsk(UNBLOCK_PROMOTION);
     }
 
     @Override
