@@ -82,7 +82,7 @@ final class HouseRulesTest {
             """
             CrashRecovery FirewallCheck PgBasebackup PgRewind ProgramFailure RewindRefusal: the program runs in the C locale
             ConfigurationFiles ScratchDirectory StartupChecks: the same, and postgres gets lc_messages=C
-            CollectedLog StartupProbe: PostgreSQL translates neither its version nor process titles
+            CollectedLog StartupProbe StuckShutdown: PostgreSQL translates neither its version nor process titles
             PoolEntrance: Pgpool-II has no translations, and no code for this error
             ErrorCodes Refusals Remedies SdkFaults ZoneJudge: the same holds for AWS and its SDK
             PrimaryHistory PromotionSummary: the events of earlier releases
