@@ -36,6 +36,15 @@ final class BackendWarnings {
         this.nanos = nanos;
     }
 
+    /// Reports that a failover promotes the first standby although another one has more WAL.
+    void passedOver(int ahead, int first) {
+        notices.tell(
+                CODE,
+                NoticeLevel.WARN,
+                "backend %d has received more WAL, but backend %d is promoted, because a node may run the built-in watchdog, which would promote that one too"
+                        .formatted(ahead, first));
+    }
+
     /// Handles a health check without a clear result.
     void undecided(int id, ProbeOutcome.Failed failure) {
         String text =

@@ -104,7 +104,12 @@ public final class BridgedPool implements LocalPool, HostFailureDetector.Listene
         this.looks = parts.reachesPool();
         this.primaryOnly = settings.poolUsesPrimaryOnly();
         this.databases =
-                new DatabaseDriver(settings, secrets, ledger, new BackendWarnings(node.notices()));
+                new DatabaseDriver(
+                        settings,
+                        secrets,
+                        ledger,
+                        new BackendWarnings(node.notices()),
+                        BuiltInPeers.of(settings, node.snapshot()));
         this.bridge =
                 new PoolBridge(
                         engine(settings, parts.engine()),

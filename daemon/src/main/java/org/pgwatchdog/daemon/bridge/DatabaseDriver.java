@@ -79,6 +79,7 @@ public final class DatabaseDriver implements DatabaseAccess, AutoCloseable {
     private final RoleSurvey survey;
     private final BackendStatusCache ledger;
     private final BackendWarnings doubts;
+    private final BuiltInPeers builtInPeers;
     private final ReplicationCheck.Settings replication;
     private final Map<Integer, BackendHealth> health = new ConcurrentHashMap<>();
     private final Map<Integer, BackendReplication> followers = new ConcurrentHashMap<>();
@@ -96,7 +97,9 @@ public final class DatabaseDriver implements DatabaseAccess, AutoCloseable {
             WatchdogSettings settings,
             Secrets secrets,
             BackendStatusCache ledger,
-            BackendWarnings doubts) {
+            BackendWarnings doubts,
+            BuiltInPeers builtInPeers) {
+        this.builtInPeers = builtInPeers;
         this.doubts = doubts;
         this.secrets = secrets;
         BridgeSettings bridge = settings.bridge();
@@ -366,7 +369,28 @@ public final class DatabaseDriver implements DatabaseAccess, AutoCloseable {
 
     @Override
     public int furthest(List<Integer> standbys) {
-        return survey.furthest(targetsOf(standbys), LIMIT).map(BackendTarget::id).orElse(-1);
+        List<BackendTarget> candidates = targetsOf(standbys);
+        return builtInPeers.mayExist()
+                ? promotedOrFirst(survey.survey(candidates, LIMIT))
+                : survey.furthest(candidates, LIMIT).map(BackendTarget::id).orElse(-1);
+    }
+
+    /// A built-in watchdog promotes the first standby even if another one has become a primary. Where one may take part in the same
+    /// failover, the first standby is therefore passed over only for a server that is already a primary.
+    private int promotedOrFirst(List<BackendSighting> standbys) {
+        for (BackendSighting one : standbys) {
+            if (one.role() == BackendRole.PRIMARY) {
+                return one.id();
+            }
+        }
+        if (standbys.isEmpty() || standbys.getFirst().role() == BackendRole.UNKNOWN) {
+            return -1;
+        }
+        BackendSighting first = standbys.getFirst();
+        standbys.stream()
+                .filter(one -> one.received().orElse(0) > first.received().orElse(0))
+                .forEach(one -> doubts.passedOver(one.id(), first.id()));
+        return first.id();
     }
 
     /// A list that has a place for the id of each backend.
