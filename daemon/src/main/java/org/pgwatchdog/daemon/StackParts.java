@@ -7,6 +7,7 @@ import java.util.function.Supplier;
 import org.pgwatchdog.bridge.conf.WatchdogSettings;
 import org.pgwatchdog.core.event.Event;
 import org.pgwatchdog.core.model.MonotonicTime;
+import org.pgwatchdog.daemon.pool.FullPool;
 import org.pgwatchdog.daemon.reach.PeerPoolReports;
 import org.pgwatchdog.daemon.reach.PeerVipReports;
 import org.pgwatchdog.daemon.reach.Suspects;
@@ -42,8 +43,11 @@ record StackParts(
     /// @param core takes its verdicts
     Lifecheck lifecheck(
             WatchdogSettings settings, HeartbeatDialect dialect, Predicate<Event> core) {
-        return new Lifecheck(
-                LifecheckWiring.settingsOf(settings, options, dialect),
-                new LifecheckReports(core, suspects, pools));
+        var lifecheck =
+                new Lifecheck(
+                        LifecheckWiring.settingsOf(settings, options, dialect),
+                        new LifecheckReports(core, suspects, pools));
+        lifecheck.recognizeFullPool(new FullPool(settings));
+        return lifecheck;
     }
 }

@@ -75,6 +75,25 @@ class LifecheckMethodsIT extends OwnClusterScenario {
         assertThat(cluster.leader()).isEqualTo(leader);
     }
 
+    @Test
+    @Tag("night")
+    void aLeaderWhosePoolIsFullKeepsTheVirtualIp() {
+        label = "query-full-pool";
+        cluster = slot.healthy(checkedByQuery(Mix.JJJ, NodeKind.JAVA), NodeKind.JAVA);
+        ClusterNode leader = cluster.leader();
+        int seconds = 5 * LIFE_POINTS;
+
+        List<Process> clients = cluster.client(leader.vip()).fillPool(seconds);
+        Await.during(
+                "the leader while its pool is full",
+                Duration.ofSeconds(seconds - 1),
+                () -> cluster.problemOf(cluster.nodes(), Set.of()));
+        assertThat(clients).allMatch(Process::isAlive);
+
+        cluster.awaitClients();
+        assertThat(cluster.leader()).isEqualTo(leader);
+    }
+
     /// This plan with a node of ours as the successor of a native leader.
     private static ClusterPlan followedByOurs(ClusterPlan plan) {
         boolean hasSecondNative = plan.nodes().get(1).kind() == NodeKind.NATIVE;

@@ -15,6 +15,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.function.BiPredicate;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.pgwatchdog.command.time.Waits;
@@ -57,6 +58,7 @@ public final class Lifecheck implements AutoCloseable {
     private volatile @Nullable HeartbeatSender sender;
     private volatile BiPredicate<NodeId, InetAddress> ignored = (_, _) -> false;
     private volatile BiPredicate<InetAddress, byte[]> explainer = (_, _) -> false;
+    private BooleanSupplier isLocalPoolFull = () -> false;
     private final Map<NodeId, MonotonicTime> lastHeard = new ConcurrentHashMap<>();
 
     /// The heartbeats since the last turn of the loop, which they need not wake: nobody is judged before it.
@@ -98,6 +100,12 @@ public final class Lifecheck implements AutoCloseable {
         this.explainer = explainer;
     }
 
+    /// Sets how the query method finds out whether a login at the local pgpool has timed out only because it has no free process. The
+    /// check may block. Must be called before [#start].
+    public void recognizeFullPool(BooleanSupplier check) {
+        isLocalPoolFull = check;
+    }
+
     /// Opens the sockets and starts the checks.
     ///
     /// @throws IOException if a socket cannot be opened, naming the socket, the reason and the remedy. Nothing is left
@@ -134,7 +142,7 @@ public final class Lifecheck implements AutoCloseable {
                             now));
         }
         if (settings.method() == LifecheckMethod.QUERY) {
-            watches.add(new QueryWatch(settings, verdicts, probeExecutor, now));
+            watches.add(new QueryWatch(settings, verdicts, probeExecutor, isLocalPoolFull, now));
         }
         if (heartbeats.isPresent()) {
             watches.add(heartbeats.get());

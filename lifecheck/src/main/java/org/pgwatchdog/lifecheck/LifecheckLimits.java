@@ -74,6 +74,9 @@ public final class LifecheckLimits {
     /// Time limit for connecting to such a peer's pgpool, and again for its answer.
     public static final Duration GREETING_MAX = Duration.ofSeconds(2);
 
+    /// Time limit for finding out whether the local pgpool is only full. After it, the query counts as failed.
+    static final Duration FULL_POOL_MAX = Duration.ofSeconds(10);
+
     private LifecheckLimits() {}
 
     /// The time limit of a query probe for connecting, and again for the answer. It is the native limit (`wd_interval`

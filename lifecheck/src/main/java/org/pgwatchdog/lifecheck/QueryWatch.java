@@ -3,6 +3,9 @@ package org.pgwatchdog.lifecheck;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
 import org.pgwatchdog.core.model.Durations;
 import org.pgwatchdog.core.model.MonotonicTime;
 import org.pgwatchdog.core.model.NodeAddress;
@@ -18,6 +21,7 @@ import org.slf4j.LoggerFactory;
 /// Runs the query method. It queries every pgpool once per interval, all at the same time, including the local one if
 /// there is one. If all queries fail at once, the databases are probably unavailable, or a failover command is running.
 /// Then only the pgpools whose hosts refuse connections count as failed, and those that accept connections again count as alive.
+/// A pgpool whose processes all have clients does not count as failed, because another one would be just as full with these clients.
 final class QueryWatch implements Watch {
     private static final Logger LOG = LoggerFactory.getLogger(QueryWatch.class);
 
@@ -31,6 +35,12 @@ final class QueryWatch implements Watch {
     private final Verdicts verdicts;
     private final ProbeExecutor probeExecutor;
     private final UnheardWatch unheard;
+    private final NodeId local;
+    private final BooleanSupplier isLocalPoolFull;
+
+    /// The nodes at which the last login has timed out, and when that query began.
+    private final Map<NodeId, MonotonicTime> timeouts = new TreeMap<>();
+
     private MonotonicTime nextRound;
     private MonotonicTime nextLook;
 
@@ -41,7 +51,10 @@ final class QueryWatch implements Watch {
             LifecheckSettings settings,
             Verdicts verdicts,
             ProbeExecutor probeExecutor,
+            BooleanSupplier isLocalPoolFull,
             MonotonicTime now) {
+        this.local = settings.local().id();
+        this.isLocalPoolFull = isLocalPoolFull;
         this.interval = settings.interval();
         Duration limit = LifecheckLimits.queryLimit(interval);
         this.errandLimit = Durations.times(limit, 2).plusMillis(500);
@@ -99,12 +112,12 @@ final class QueryWatch implements Watch {
         if (verdicts.mayJudgeNodes()) {
             unheard.run(now, nodes);
             if (due) {
-                askAll();
+                askAll(now);
             }
         }
     }
 
-    private void askAll() {
+    private void askAll(MonotonicTime now) {
         List<NodeId> asked = new ArrayList<>();
         for (NodeAddress node : nodes) {
             boolean sent =
@@ -112,7 +125,7 @@ final class QueryWatch implements Watch {
                             "query-" + node.id(),
                             errandLimit,
                             () -> probe.ask(node),
-                            outcome -> ended(node, outcome));
+                            outcome -> ended(node, now, outcome));
             if (sent) {
                 asked.add(node.id());
             } else {
@@ -122,7 +135,12 @@ final class QueryWatch implements Watch {
         rounds.begin(asked);
     }
 
-    private void ended(NodeAddress node, ProbeOutcome outcome) {
+    private void ended(NodeAddress node, MonotonicTime began, ProbeOutcome outcome) {
+        if (outcome.equals(QueryProbe.LOGIN_TIMED_OUT)) {
+            timeouts.put(node.id(), began);
+        } else {
+            timeouts.remove(node.id());
+        }
         QueryRounds.End how =
                 switch (outcome) {
                     case ProbeOutcome.Answered _ -> QueryRounds.End.ANSWERED;
@@ -145,10 +163,38 @@ final class QueryWatch implements Watch {
             // It only seems to fail alone: the queries of the others have proved nothing.
             lookAt(judgement.failed());
         } else {
-            judgement.failed().forEach(failed -> observe(failed, false));
+            judgement.failed().forEach(this::failedAlone);
         }
         if (!judgement.unclear().isEmpty()) {
             lookAt(judgement.unclear());
+        }
+    }
+
+    private void failedAlone(NodeId node) {
+        MonotonicTime began = timeouts.get(node);
+        if (began == null) {
+            observe(node, false);
+        } else if (!node.equals(local)) {
+            detector.loginTimedOut(node, began).ifPresent(verdicts::report);
+        } else {
+            boolean _ =
+                    probeExecutor.send(
+                            "local-full",
+                            LifecheckLimits.FULL_POOL_MAX,
+                            () ->
+                                    isLocalPoolFull.getAsBoolean()
+                                            ? new ProbeOutcome.Answered()
+                                            : QueryProbe.LOGIN_TIMED_OUT,
+                            outcome -> localPoolSeen(outcome.answered()));
+        }
+    }
+
+    private void localPoolSeen(boolean isFull) {
+        if (isFull) {
+            LOG.info("the local Pgpool-II has no free process, which does not count as a failure");
+            detector.full(local);
+        } else if (verdicts.mayJudgeNodes()) {
+            observe(local, false);
         }
     }
 

@@ -22,6 +22,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -30,6 +32,7 @@ import org.pgwatchdog.core.model.LifecheckStatus;
 import org.pgwatchdog.core.model.NodeAddress;
 import org.pgwatchdog.core.model.NodeId;
 import org.pgwatchdog.lifecheck.detect.Suspicion;
+import org.pgwatchdog.lifecheck.probe.Listener;
 import org.pgwatchdog.lifecheck.probe.RejectReason;
 import org.pgwatchdog.session.PoolPassword;
 import org.pgwatchdog.session.testing.Forwarder;
@@ -236,6 +239,30 @@ class LifecheckTest {
                     assertThat(reports).last().asString().startsWith("1 ALIVE");
                 }
             }
+        }
+    }
+
+    @Test
+    void queryMethodToleratesALocalPgpoolThatIsOnlyFull() throws Exception {
+        var isFull = new AtomicBoolean(true);
+        var checks = new AtomicInteger();
+        try (PostgresServer server = PostgresServer.start();
+                Listener mute = Listener.mute();
+                Forwarder local = new Forwarder(0, server.port())) {
+            var lifecheck =
+                    new Lifecheck(queryWithLocalPool(local.port(), server.port()), listener);
+            open.add(lifecheck);
+            lifecheck.recognizeFullPool(() -> checks.incrementAndGet() > 0 && isFull.get());
+            lifecheck.start();
+            await().until(() -> local.served() > 5);
+
+            local.redirect(mute.port());
+            await().atMost(Duration.ofSeconds(30)).until(() -> checks.get() > 3);
+            assertThat(reports).noneMatch(report -> report.startsWith("0 DEAD"));
+
+            isFull.set(false);
+            await().atMost(Duration.ofSeconds(30))
+                    .until(() -> reports.contains("0 DEAD unable to connect to node"));
         }
     }
 
@@ -453,6 +480,24 @@ class LifecheckTest {
                 new QuerySettings("SELECT 1", "postgres", "trusting", PoolPassword.NONE, 3),
                 TrustedServerSettings.NONE,
                 LocalPgpoolSettings.NONE);
+    }
+
+    private static LifecheckSettings queryWithLocalPool(int port, int peerPort) {
+        LifecheckSettings plain = query(peerPort);
+        return new LifecheckSettings(
+                plain.method(),
+                new NodeAddress(NodeId.of(0), "127.0.0.1", 9001, port),
+                plain.peers(),
+                plain.interval(),
+                plain.heartbeat(),
+                plain.query(),
+                plain.trusted(),
+                new LocalPgpoolSettings(
+                        true,
+                        Optional.of(Path.of("/nonexistent")),
+                        "127.0.0.1",
+                        0,
+                        Duration.ofSeconds(1)));
     }
 
     private static LifecheckSettings external(Path pidFile, int port, SocketAddress... others) {

@@ -9,6 +9,7 @@ import org.pgwatchdog.itest.net.Layout;
 
 /// The text of one node's pgpool.conf.
 final class PgpoolConfText {
+    static final int CHILDREN = 4;
 
     private final Map<String, String> values = new LinkedHashMap<>();
 
@@ -27,7 +28,7 @@ final class PgpoolConfText {
                 .set("backend_port0", PostgresHost.PORT)
                 .set("backend_weight0", 1)
                 .set("backend_flag0", "'DISALLOW_TO_FAILOVER'")
-                .set("num_init_children", 4)
+                .set("num_init_children", CHILDREN)
                 // A full queue drops first packets, as if the address were gone.
                 .set("listen_backlog_multiplier", 512)
                 .set("max_pool", 1)

@@ -4,6 +4,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.pgwatchdog.itest.net.Await;
 import org.pgwatchdog.itest.net.Command;
 import org.pgwatchdog.itest.net.Netns;
@@ -32,6 +33,14 @@ public record PoolClient(Netns host, String address) {
                                 .strip()
                                 .equals("1"));
         return session;
+    }
+
+    /// Starts a session of so many seconds for each process of a pool that has the usual number of them.
+    public List<Process> fillPool(int seconds) {
+        List<String> words = words("select pg_sleep(%d)".formatted(seconds));
+        return Stream.generate(() -> host.start(Path.of("/dev/null"), Map.of(), words))
+                .limit(PgpoolConfText.CHILDREN)
+                .toList();
     }
 
     private List<String> words(String query) {

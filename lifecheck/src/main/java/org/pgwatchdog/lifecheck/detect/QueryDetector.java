@@ -11,7 +11,7 @@ import org.pgwatchdog.core.model.MonotonicTime;
 import org.pgwatchdog.core.model.NodeId;
 
 /// Decides by life points which nodes are dead (protocol v4, 15.4; native `check_pgpool_status_by_query`). Not
-/// thread-safe. Only the order of the answers counts; time matters only for peers without a first answer
+/// thread-safe. Only the order of the answers counts; time matters only for [#loginTimedOut], and for peers without a first answer
 /// ([UnheardPeers]), whose limit is the time in which all points can be lost.
 ///
 /// A failure costs one point, and an answer restores all. A node without points is dead and reported once. Two rules
@@ -50,6 +50,7 @@ public final class QueryDetector implements UnheardPeers {
             boolean wasDead = life.dead;
             life.dead = false;
             life.points = lifePoints;
+            life.lastTimeout = MonotonicTime.NEVER;
             return wasDead
                     ? Optional.of(new LifecheckVerdict.Alive(node, "node answers queries again"))
                     : Optional.empty();
@@ -59,6 +60,32 @@ public final class QueryDetector implements UnheardPeers {
         }
         life.points--;
         return life.answers() ? Optional.empty() : Optional.of(life.die(node));
+    }
+
+    /// Handles a login at a peer's pgpool that has timed out. From here, a full pgpool looks like one that hangs. The peer can tell them
+    /// apart, and leaves the cluster in the second case. It therefore keeps its points for as long as its watchdog sends packets.
+    ///
+    /// @param began when the query began
+    public Optional<LifecheckVerdict> loginTimedOut(NodeId peer, MonotonicTime began) {
+        Life life = lives.get(peer);
+        if (life == null) {
+            return Optional.empty();
+        }
+        boolean speaks = life.spokeAt.hasReached(life.lastTimeout.earlierOf(began));
+        life.lastTimeout = began;
+        if (speaks) {
+            full(peer);
+            return Optional.empty();
+        }
+        return observe(peer, false);
+    }
+
+    /// Handles a pgpool that has no free process. It gets its points back, unless it is dead or has never answered.
+    public void full(NodeId node) {
+        Life life = lives.get(node);
+        if (life != null && life.answers()) {
+            life.points = lifePoints;
+        }
     }
 
     /// Handles a pgpool that listens while no pgpool can answer a query. A dead node is alive again: a fenced primary answers
@@ -75,7 +102,9 @@ public final class QueryDetector implements UnheardPeers {
     @Override
     public void spoke(MonotonicTime at, NodeId peer) {
         Life life = lives.get(peer);
-        if (life != null && !life.answers()) {
+        if (life != null && life.answers()) {
+            life.spokeAt = at;
+        } else if (life != null) {
             life.expectation.speak(at);
         }
     }
@@ -104,6 +133,10 @@ public final class QueryDetector implements UnheardPeers {
         private final Expectation expectation = new Expectation();
         private int points;
         private boolean dead;
+        private MonotonicTime spokeAt = MonotonicTime.ZERO;
+
+        /// When the last query began whose login timed out; never if a query has been answered since.
+        private MonotonicTime lastTimeout = MonotonicTime.NEVER;
 
         boolean answers() {
             return points > 0;

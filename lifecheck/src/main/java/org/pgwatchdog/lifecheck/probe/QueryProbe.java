@@ -28,6 +28,10 @@ public final class QueryProbe implements AutoCloseable {
     private static final Set<String> ERRORS_OF_DEFAULTS =
             Set.of("0A000", "57014", "55P03", "25P04");
 
+    /// The result if no process of the pgpool has completed the login in time, as when all of them have clients.
+    public static final ProbeOutcome LOGIN_TIMED_OUT =
+            new ProbeOutcome.Failed("the login timed out");
+
     private volatile QuerySettings settings;
     private final Duration limit;
     private final Map<NodeId, Line> lines = new ConcurrentHashMap<>();
@@ -45,14 +49,19 @@ public final class QueryProbe implements AutoCloseable {
         settings = next;
     }
 
-    /// Sends the query. Any answer except an error is a success. If pgpool refuses `wd_lifecheck_user` or has no free
-    /// process, that proves nothing about its health. If it has no backends, it counts as failed. If it relays one of
+    /// Sends the query. Any answer except an error is a success. If pgpool refuses `wd_lifecheck_user` or refuses
+    /// the client as one too many, that proves nothing about its health. If it has no backends, it counts as failed. If it relays one of
     /// [#ERRORS_OF_DEFAULTS], it works.
     public ProbeOutcome ask(NodeAddress node) {
+        boolean loggedIn = false;
         try (PgSession session = currentLine(node).open()) {
+            loggedIn = true;
             session.ask(settings.query(), limit);
             return new ProbeOutcome.Answered();
         } catch (SessionException e) {
+            if (!loggedIn && e.isTimeout() && e.kind() == FailureKind.DOWN) {
+                return LOGIN_TIMED_OUT;
+            }
             String state = e.sqlState().orElse("");
             if (ERRORS_OF_DEFAULTS.contains(state)) {
                 return new ProbeOutcome.Answered();

@@ -36,6 +36,26 @@ class QueryDetectorTest {
         assertThat(seen).hasToString(reports);
     }
 
+    /// Each login times out. Before it does, the peer's watchdog sends a packet (`p`) or none (`-`).
+    @ParameterizedTest(name = "packets {0}: {1}")
+    @CsvSource({"---, ..D", "pppppp, ......", "--p--p--, ........", "p----, ....D"})
+    void peerWhoseLoginsTimeOutLivesWhileItsWatchdogSpeaks(String packets, String reports) {
+        QueryDetector detector = new QueryDetector(3, INTERVAL, List.of(NODE));
+        MonotonicTime began = MonotonicTime.ZERO.plus(INTERVAL);
+        detector.observe(NODE, true);
+        detector.spoke(began.plus(Duration.ofSeconds(1)), NODE);
+        StringBuilder seen = new StringBuilder();
+        for (char packet : packets.toCharArray()) {
+            began = began.plus(INTERVAL);
+            if (packet == 'p') {
+                detector.spoke(began.plus(Duration.ofSeconds(1)), NODE);
+            }
+            seen.append(
+                    detector.loginTimedOut(NODE, began).map(QueryDetectorTest::letter).orElse('.'));
+        }
+        assertThat(seen).hasToString(reports);
+    }
+
     @Test
     void wordsAreTheNativeOnes() {
         QueryDetector detector = new QueryDetector(1, INTERVAL, List.of(NODE));

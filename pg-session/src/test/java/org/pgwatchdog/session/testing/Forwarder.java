@@ -13,7 +13,7 @@ import java.util.function.BooleanSupplier;
 /// and come back without touching the real one.
 public final class Forwarder implements AutoCloseable {
     private final ServerSocket server;
-    private final int target;
+    private volatile int target;
     private final Queue<Socket> sockets = new ConcurrentLinkedQueue<>();
     private final AtomicInteger served = new AtomicInteger();
     private final AtomicInteger untilCut = new AtomicInteger();
@@ -37,6 +37,11 @@ public final class Forwarder implements AutoCloseable {
     /// Ends one connection instead of passing on the n-th message of its client, counted from now.
     public void cutAt(int message) {
         untilCut.set(message);
+    }
+
+    /// Leads later connections to another port.
+    public void redirect(int port) {
+        target = port;
     }
 
     private void accept() {
