@@ -194,6 +194,13 @@ final class MigratingCluster {
         return psql(network().host(0).address(), 5432, statement).orThrow().output();
     }
 
+    /// What the Pgpool-II of a host answers to a query, unless that is the expected result.
+    Optional<String> otherResult(int host, String query, String expected) {
+        Command answer = psql(network().host(host).address(), 9999, query);
+        return Optional.of((answer.output() + answer.errors()).strip())
+                .filter(result -> !result.equals(expected));
+    }
+
     private Command psql(String address, int port, String statement) {
         String login = "host=%s port=%d user=postgres connect_timeout=20".formatted(address, port);
         return network()

@@ -22,6 +22,8 @@ class MigrationGuideIT {
     /// Longer than the interval of any routine check of pgwatchdog.
     private static final Duration IDLE = Duration.ofSeconds(35);
 
+    private static final String BALANCE = "SELECT balance FROM account";
+
     private final ManualPage guide = new ManualPage("pgpool/migration.md");
 
     @Test
@@ -36,6 +38,29 @@ class MigrationGuideIT {
     void onDebian13() throws Exception {
         try (var hosts = OperatorHosts.boot(DebianRelease.TRIXIE)) {
             migrateAndReturn(new MigratingCluster(hosts, ""));
+        }
+    }
+
+    @Tag("night")
+    @Test
+    void aMigratedHostEmptiesItsQueryCache() throws Exception {
+        try (var hosts = OperatorHosts.bootThisSystem()) {
+            var cluster = new MigratingCluster(hosts, "");
+            cluster.sql("CREATE TABLE account AS SELECT 100 AS balance");
+            cluster.typeOnAll(
+                    "printf '%s\\n' 'memory_cache_enabled = on' \"memqcache_oiddir = '/var/log/postgresql/oiddir'\" >>/etc/pgpool2/pgpool.conf");
+            for (int host : leaderLast(cluster)) {
+                cluster.migrate(host, guide.blockAfter("They restart the Pgpool-II of that host."));
+                cluster.awaitAllNodes();
+            }
+            int first = cluster.leader();
+            cluster.await("the balance", () -> cluster.otherResult(first, BALANCE, "100"));
+            cluster.sql("UPDATE account SET balance = 0");
+            assertThat(cluster.otherResult(first, BALANCE, "100")).as("from the cache").isEmpty();
+
+            hosts.shell(first, "pgwatchdog switchover");
+
+            cluster.await("the new balance", () -> cluster.otherResult(first, BALANCE, "0"));
         }
     }
 

@@ -1,9 +1,10 @@
 package org.pgwatchdog.tools.setup;
 
+import java.nio.file.Files;
 import java.nio.file.Path;
 
 /// Has systemd restart a Pgpool-II that was killed or has crashed. The packaged units leave it stopped. The file also allows the daemon
-/// to request a restart.
+/// to request a restart, which is the only way to empty the query cache up to Pgpool-II 4.5.
 ///
 /// Only the main process gets the signal to stop. A child that gets it from both systemd and its parent can deadlock in `exit()`.
 /// `packaging/common/service.sh` adds these lines to the file of an earlier release.
@@ -26,8 +27,14 @@ record PoolRestart(Path root, String unit) {
     }
 
     /// The line for the report of the plan.
-    String report() {
-        return path() + ": systemd restarts Pgpool-II if it fails";
+    String report(boolean hasQueryCache) {
+        return path()
+                + ": systemd restarts Pgpool-II if it fails"
+                + (hasQueryCache ? ", and pgwatchdog may restart it to empty its query cache" : "");
+    }
+
+    boolean exists() {
+        return Files.exists(path());
     }
 
     FileChange file() {

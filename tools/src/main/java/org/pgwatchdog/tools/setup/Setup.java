@@ -240,7 +240,7 @@ public final class Setup {
         if (replication.isNew()) {
             prepareNewHost(result.settings(), rules);
         }
-        awaitStatusAtPoolStart(result.settings());
+        poolUnitFiles(replication.isNew(), result.settings());
         return new PlannedFiles(
                 result,
                 rules,
@@ -263,7 +263,6 @@ public final class Setup {
         }
         if (host.startsServices()) {
             shutdownUnit = ShutdownUnit.ifDisabled(request);
-            restartPoolOnFailure();
         }
     }
 
@@ -861,20 +860,21 @@ public final class Setup {
         return startCommand(postgres, settings, service);
     }
 
-    private void restartPoolOnFailure() {
-        if (host.services().contains(poolUnit())) {
-            PoolRestart restart = new PoolRestart(request.root(), poolUnit());
-            report.add(restart.report());
+    private void poolUnitFiles(boolean isNew, WatchdogSettings settings) throws IOException {
+        if (!host.startsServices() || !host.services().contains(poolUnit())) {
+            return;
+        }
+        PoolRestart restart = new PoolRestart(request.root(), poolUnit());
+        if (isNew || (settings.clearsQueryCache() && !restart.exists())) {
+            report.add(restart.report(settings.clearsQueryCache()));
             if (request.editsPool()) {
                 files.add(restart.file());
             }
         }
+        awaitStatusAtPoolStart(settings);
     }
 
     private void awaitStatusAtPoolStart(WatchdogSettings settings) throws IOException {
-        if (!host.startsServices() || !host.services().contains(poolUnit())) {
-            return;
-        }
         PoolStart start = new PoolStart(request.root(), poolUnit());
         if (!settings.bridge().primaryFencing()
                 && settings.bridge().mode() != BridgeSettings.Mode.OFF) {

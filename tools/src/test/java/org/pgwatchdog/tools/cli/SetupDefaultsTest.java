@@ -415,6 +415,22 @@ class SetupDefaultsTest {
     }
 
     @Test
+    void existingClusterWithAQueryCacheMayRestartItsPool() throws IOException {
+        write("lib/systemd/system/pgpool2.service", "");
+        Files.writeString(pool, MODE + "backend_hostname0 = '192.0.2.9'\nbackend_port0 = 5432\n");
+        setup(0, THREE);
+        assertThat(root.resolve(POOL_RESTART)).doesNotExist();
+
+        Files.writeString(pool, Files.readString(pool) + "memory_cache_enabled = on\n");
+        assertThat(setup(0)).contains("to empty its query cache");
+        assertThat(root.resolve(POOL_RESTART)).content().contains("Restart=on-failure");
+
+        Path edited = write(POOL_RESTART, "[Service]\n");
+        setup(0);
+        assertThat(edited).hasContent("[Service]\n");
+    }
+
+    @Test
     void followsTheBackendsPortToTheServerOfANewMajorVersion() throws IOException {
         Files.delete(root.resolve("var/lib/pgsql/data/postmaster.pid"));
         Path oldProcess = debianCluster(15, 5432);
