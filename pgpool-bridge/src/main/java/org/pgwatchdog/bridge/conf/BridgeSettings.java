@@ -267,4 +267,12 @@ public record BridgeSettings(
                 commands,
                 false);
     }
+
+    /// Whether the backends use streaming replication and all have a health check, so that no session is needed to detect a failure.
+    public boolean checksStreamingBackends() {
+        List<Backend> used = backends.stream().filter(Backend::isUsed).toList();
+        return clusteringMode == ClusteringMode.STREAMING_REPLICATION
+                && !used.isEmpty()
+                && used.stream().allMatch(one -> one.healthCheck().isOn());
+    }
 }

@@ -64,12 +64,11 @@ final class PoolChanges {
         }
         if (mode == BridgeSettings.Mode.MANAGED) {
             edit.set("health_check_period", "0");
-            edit.set("failover_on_backend_error", "off");
-            // Without the line it is on in 4.3.5 and 4.5.0, among others, whatever their sample
-            // says.
-            if (!value(ON_SHUTDOWN).map(PgpoolConf::isOff).orElseGet(() -> isBefore43(conf))) {
-                edit.set(ON_SHUTDOWN, "off");
-            }
+        }
+        if (mode == BridgeSettings.Mode.MANAGED
+                || (mode == BridgeSettings.Mode.RELAY
+                        && settings.bridge().checksStreamingBackends())) {
+            ignoreErrorsOfSessions();
         }
         if (settings.replication().managed()
                 && value(IN_TURNS).isEmpty()
@@ -87,6 +86,18 @@ final class PoolChanges {
         }
         for (HookEvent event : HookEvent.values()) {
             setCommand(event, settings, program);
+        }
+    }
+
+    /// Pgpool-II would detach a running backend after an error in one session. That looks like an operator's request, which needs no vote.
+    private void ignoreErrorsOfSessions() {
+        String onError = conf.original().writtenName("failover_on_backend_error");
+        if (!value(onError).map(PgpoolConf::isOff).orElse(false)) {
+            edit.set(onError, "off");
+        }
+        // Without the line it is on in 4.3.5 and 4.5.0, among others, whatever their sample says.
+        if (!value(ON_SHUTDOWN).map(PgpoolConf::isOff).orElseGet(() -> isBefore43(conf))) {
+            edit.set(ON_SHUTDOWN, "off");
         }
     }
 

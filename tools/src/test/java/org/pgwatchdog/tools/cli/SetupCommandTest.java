@@ -453,6 +453,28 @@ class SetupCommandTest {
         assertThat(settings().bridge().pcp().host()).isEqualTo(host);
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "streaming_replication, 5, true",
+        "streaming_replication, 0, false",
+        "native_replication, 5, false"
+    })
+    void relayModeIgnoresErrorsOfSessionsIfAHealthCheckFindsFailures(
+            String mode, int period, boolean ignores) throws IOException {
+        Files.writeString(
+                pool,
+                WATCHDOG
+                        + "backend_hostname0 = 'db'\nbackend_port0 = 5432\n"
+                        + "backend_clustering_mode = '%s'\nhealth_check_period = %d\n"
+                                .formatted(mode, period));
+
+        assertThat(execute("--edit-pgpool")).as("%s", err).isZero();
+
+        assertThat(Files.readAllLines(pool))
+                .filteredOn(line -> line.matches("failover_on_backend_(error|shutdown) = off"))
+                .hasSize(ignores ? 2 : 0);
+    }
+
     @Test
     void managedModeTakesTheHealthCheckFromPgpool() throws IOException {
         write("etc/pgwatchdog/pgwatchdog.conf", "bridge_mode = 'managed'\n");

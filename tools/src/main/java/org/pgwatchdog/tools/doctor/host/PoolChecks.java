@@ -169,6 +169,12 @@ final class PoolChecks {
                             + " the primary, clients cannot write for search_primary_node_timeout",
                     "set " + ON_SHUTDOWN + " = off in Pgpool-II's configuration file");
         }
+        if (settings.bridge().failover().onBackendError()
+                && settings.bridge().checksStreamingBackends()) {
+            return warn(
+                    "with failover_on_backend_error, one reset connection to the primary causes a failover without a vote",
+                    "run pgwatchdog setup --edit-pgpool, then restart Pgpool-II and pgwatchdog");
+        }
         return searchesBriefly()
                 ? ok("Pgpool-II's commands call pgwatchdog notify")
                 : warn(

@@ -127,6 +127,18 @@ class PoolChecksTest {
         assertThat(found.text()).contains("clients cannot write");
     }
 
+    @Test
+    void pgpoolShouldLeaveTheDetectionOfFailuresToItsHealthCheck() throws Exception {
+        String checked =
+                HOOKS + "backend_hostname0 = 'db'\nbackend_port0 = 5432\nhealth_check_period = 5\n";
+        CheckFinding found = checks(checked, "", 9999).hooks();
+        assertThat(found.result()).isEqualTo(Result.WARN);
+        assertThat(found.text()).contains("a failover without a vote");
+
+        String off = checked + "failover_on_backend_error = off\n";
+        assertThat(checks(off, "", 9999).hooks().result()).isEqualTo(Result.OK);
+    }
+
     /// With that command, pgpool detaches all other standbys when there is a new primary.
     @Test
     void pgpoolNeedsNoFollowPrimaryCommandUnlessTheOperatorHasOne() throws Exception {
