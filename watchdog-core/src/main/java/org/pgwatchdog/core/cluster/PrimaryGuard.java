@@ -186,7 +186,7 @@ public final class PrimaryGuard {
                                 ? cluster.lease().ends()
                                 : MonotonicTime.NEVER;
                 permit(permits.allowedOf(guarded), end);
-                permits.noteIssued(allowed);
+                permits.noteIssued(allowed, cluster.lease().ends());
             }
             // As on other nodes, this does not wait for a holder: an outdated primary may be what
             // prevents the choice.

@@ -249,10 +249,12 @@ public final class PrimaryPermits {
                 && hasAnsweredRecently(node)
                 && isDecidedFor(said.guarded())
                 && cluster.lease().permits()) {
-            MonotonicTime ends = cluster.lease().ends();
+            MonotonicTime ends = endOfPermitFrom(known.at());
             rest = known.at().isBefore(ends) ? ends.since(known.at()) : Duration.ZERO;
-            grants.put(node.id(), new Grant(known.answered(), known.at(), ends));
-            noteIssued(allowed);
+            // A node that misses a shorter permit keeps the longer one.
+            MonotonicTime until = known.until().laterOf(ends);
+            grants.put(node.id(), new Grant(known.answered(), known.at(), until));
+            noteIssued(allowed, until);
             if (!allowed.isEmpty()) {
                 node.permitExpiry().supportUntil(ends);
             }
@@ -268,9 +270,17 @@ public final class PrimaryPermits {
                         resuming));
     }
 
-    /// Records a permit for these backends, which lasts as long as the lease.
-    void noteIssued(List<Integer> backends) {
-        MonotonicTime ends = cluster.lease().ends();
+    /// A pause lengthens the lease, but not the permit of another node. A failover would have to wait minutes for that permit, and
+    /// a leader that is elected after the pause would not know of it.
+    private MonotonicTime endOfPermitFrom(MonotonicTime answered) {
+        Lease lease = cluster.lease();
+        return cluster.pause().paused()
+                ? lease.ends().earlierOf(answered.plus(lease.times().length()))
+                : lease.ends();
+    }
+
+    /// Records a permit for these backends.
+    void noteIssued(List<Integer> backends, MonotonicTime ends) {
         inherited.granted(ends);
         backends.forEach(id -> issued.put(id, new Issued(cluster.now(), ends)));
     }
@@ -360,8 +370,9 @@ public final class PrimaryPermits {
 
     private boolean hasAnsweredRecently(RemoteNode node) {
         Grant known = grants.get(node.id());
-        return known != null
-                && cluster.now().since(known.at()).compareTo(cluster.lease().asks()) < 0;
+        Lease lease = cluster.lease();
+        Duration recent = cluster.pause().paused() ? lease.times().length() : lease.asks();
+        return known != null && cluster.now().since(known.at()).compareTo(recent) < 0;
     }
 
     /// Whether a failover may be carried out. This is the case if it replaces no primary, or if the old primary can no

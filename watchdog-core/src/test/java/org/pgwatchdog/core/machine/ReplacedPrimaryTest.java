@@ -122,6 +122,31 @@ final class ReplacedPrimaryTest {
     }
 
     @Test
+    void aNodeThatMissesTheEndOfAPauseHasNoPermitWhenItsPrimaryIsReplaced() {
+        pause(true);
+        pass(3000);
+        reports.remove(1);
+        pause(false);
+        pass(3000);
+        ask(VOTE);
+        pass(2000);
+
+        assertThat(ordered).isTrue();
+        assertThat(isPermitted(1)).as("SAFETY: the old primary may still accept writes").isFalse();
+    }
+
+    @Test
+    void aPauseDoesNotDelayTheReplacementOfASilentPrimary() {
+        pause(true);
+        pass(10_000);
+        assertThat(isPermitted(1)).isTrue();
+        reports.remove(1);
+        ask(VOTE);
+
+        awaitsOnlyThePermit();
+    }
+
+    @Test
     void theLossOfAStandbyNeitherWaitsNorEndsThePermit() {
         ask(Failovers.detach(2, 0));
         assertThat(ordered).isTrue();
@@ -297,6 +322,10 @@ final class ReplacedPrimaryTest {
         handle(leader.hearInfo(30, guarding(1, WatchdogState.STANDBY, HELD)));
     }
 
+    private void pause(boolean paused) {
+        handle(leader.happen(new Event.PauseRequested(1, paused)));
+    }
+
     private void ask(FailoverRequest request) {
         handle(Failovers.ask(leader, 2, 100, request));
     }
@@ -331,7 +360,7 @@ final class ReplacedPrimaryTest {
                 && permit.rest().isPositive()
                 && permit.allowed().contains(node)
                 && !reports.get(node).holds(node)) {
-            permittedUntil.merge(node, answered.plus(permit.rest()), MonotonicTime::laterOf);
+            permittedUntil.put(node, answered.plus(permit.rest()));
         }
     }
 
