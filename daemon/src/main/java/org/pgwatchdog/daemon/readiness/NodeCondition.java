@@ -7,7 +7,9 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
+import org.pgwatchdog.bridge.conf.BridgeSettings;
 import org.pgwatchdog.bridge.conf.WatchdogSettings;
+import org.pgwatchdog.core.model.WatchdogConfig;
 import org.pgwatchdog.daemon.service.BootUnits;
 import org.pgwatchdog.daemon.service.PostgresUnit;
 import org.pgwatchdog.daemon.status.KnownProblem;
@@ -75,6 +77,12 @@ public record NodeCondition(
                                 FindingKind.STATE_UNWRITABLE.onHost(
                                         node + " cannot write to its state_dir: " + why,
                                         "free some space on that disk, and make sure that it is writable")));
+        if (abstains(settings)) {
+            found.add(
+                    FindingKind.WITNESS_ABSTAINS.onHost(
+                            node + " is a witness that does not check the backends",
+                            "on its host, list the backends and set bridge_mode = 'managed'; see docs/start/install.md"));
+        }
         List<String> units = units(settings, backends);
         if (!units.isEmpty()) {
             BootUnits boot = new BootUnits(ROOT);
@@ -90,6 +98,15 @@ public record NodeCondition(
             }
         }
         return found;
+    }
+
+    /// Without a Pgpool-II, only the health check of the managed mode can find that a backend has failed.
+    private static boolean abstains(WatchdogSettings settings) {
+        WatchdogConfig.Failover rules = settings.cluster().failover();
+        return !settings.local().present()
+                && settings.bridge().mode() != BridgeSettings.Mode.MANAGED
+                && rules.whenQuorumExists()
+                && rules.requireConsensus();
     }
 
     /// None unless systemd runs pgwatchdog, because something else then starts the services, such as a container engine.

@@ -71,6 +71,7 @@ public final class FailoverObstacles {
                 Stream.of(
                                 replication(),
                                 election(),
+                                consensus(),
                                 storage(fitness.remaining()),
                                 ofPools(successor),
                                 unfit(fitness.asSuccessor(successor)),
@@ -165,12 +166,29 @@ public final class FailoverObstacles {
         return Stream.of(prefixed("none of the remaining nodes could become the leader: ", reason));
     }
 
+    /// A failover needs as many votes as the cluster record needs copies.
+    private Stream<HostFinding> consensus() {
+        List<HostFinding> abstentions =
+                fitness.remaining().stream()
+                        .flatMap(host -> host.findings().stream())
+                        .filter(one -> one.kind() == FindingKind.WITNESS_ABSTAINS)
+                        .toList();
+        return fitness.remaining().size() - abstentions.size() >= evidence.storesRequired()
+                ? Stream.empty()
+                : abstentions.stream()
+                        .map(one -> prefixed("too few nodes could vote for a failover: ", one));
+    }
+
+    private static Stream<HostFinding> storageProblems(Host host) {
+        return problems(host, Step.STORE).filter(one -> one.kind() != FindingKind.WITNESS_ABSTAINS);
+    }
+
     /// A witness store counts only if all these hosts can use it.
     private Stream<HostFinding> storage(List<Host> available) {
         long stores =
                 available.stream()
                         .filter(host ->
-                                problems(host, Step.STORE)
+                                storageProblems(host)
                                         .allMatch(
                                                 one -> one.kind() == FindingKind.WITNESS_UNUSABLE))
                         .count();
@@ -180,7 +198,7 @@ public final class FailoverObstacles {
         return stores >= required
                 ? Stream.empty()
                 : available.stream()
-                        .flatMap(host -> problems(host, Step.STORE))
+                        .flatMap(FailoverObstacles::storageProblems)
                         .map(one ->
                                 prefixed(
                                         "too few nodes could store their votes and the cluster record: ",

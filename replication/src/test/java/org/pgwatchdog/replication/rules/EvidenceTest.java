@@ -95,6 +95,18 @@ final class EvidenceTest {
     }
 
     @Test
+    void aWitnessThatChecksNoBackendCannotVoteForAFailover() {
+        HostFinding abstains = FindingKind.WITNESS_ABSTAINS.onHost("it checks nothing", "");
+        var witness = new Evidence.Host(2, Set.of(), false, List.of(abstains), "");
+        var evidence =
+                new Evidence(Reports.view(0, 0, 1), List.of(host(0), host(1), witness), 0, 2, true);
+
+        assertThat(new FailoverObstacles(evidence).toFailover(1).orElseThrow().trouble().cause())
+                .isEqualTo("too few nodes could vote for a failover: it checks nothing");
+        assertThat(evidence.objectionToSwitchover(1)).isEmpty();
+    }
+
+    @Test
     void theWitnessStoreCountsOnlyIfTheRemainingNodeCanUseIt() {
         HostFinding denied = FindingKind.WITNESS_UNUSABLE.onHost("access is denied", "");
         assertThat(verdict(pair(host(0), host(1)))).isEqualTo("ready 1");
