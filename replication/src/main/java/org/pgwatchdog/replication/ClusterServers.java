@@ -30,6 +30,7 @@ import org.pgwatchdog.replication.member.MemberNode;
 import org.pgwatchdog.replication.member.RecordStore;
 import org.pgwatchdog.replication.membership.Member;
 import org.pgwatchdog.replication.membership.Members;
+import org.pgwatchdog.replication.observation.Absence;
 import org.pgwatchdog.replication.observation.CommitProbe;
 import org.pgwatchdog.replication.order.Request;
 import org.pgwatchdog.replication.planned.HostShutdown;
@@ -81,6 +82,8 @@ final class ClusterServers implements AutoCloseable {
 
     private final AtomicReference<Seen> lastPrimary =
             new AtomicReference<>(new Seen(Report.unknown(-1), 0));
+
+    private final Absence absence = new Absence();
 
     private record Seen(Report report, long at) {}
 
@@ -733,6 +736,15 @@ final class ClusterServers implements AutoCloseable {
     /// The last report of the cluster's primary that this node or another one has seen, however old.
     Report lastPrimary() {
         return lastPrimary.get().report();
+    }
+
+    Absence absence() {
+        return absence;
+    }
+
+    /// Whether the primary may have accepted writes for a long time after [#lastPrimary].
+    boolean hasMissedWrites() {
+        return absence.outdates(lastPrimary.get().at(), Scheduler.now());
     }
 
     @Override

@@ -513,6 +513,7 @@ final class Failover {
                 maintenance,
                 lastPrimary,
                 isUnreplaced.test(lastPrimary.backend()),
+                databases.hasMissedWrites(),
                 record.base(),
                 record.promotions().with(epoch),
                 record::admitsAsPrimary,

@@ -10,6 +10,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.IntFunction;
 import java.util.stream.Stream;
+import org.pgwatchdog.command.scheduling.Scheduler;
 import org.pgwatchdog.command.time.PeriodicWatch;
 import org.pgwatchdog.command.time.TimeLimit;
 import org.pgwatchdog.command.time.Waits;
@@ -392,6 +393,9 @@ public final class Replication implements AutoCloseable {
 
     private void watch() {
         pause = VacancyWatch.PERIOD;
+        if (cluster.view().inTouch()) {
+            databases.absence().inTouch(Scheduler.now());
+        }
         members.ifPresent(MemberKeeper::look);
         rehearseOnce();
         samplePrimary();
@@ -403,6 +407,7 @@ public final class Replication implements AutoCloseable {
         }
         watchSwitchover(view.primary());
         pause = vacancyWatch.check(view);
+        databases.absence().mayBegin(Scheduler.now());
     }
 
     /// For a switchover that `pcp_promote_node` has requested, the report comes from [VacancyWatch].

@@ -79,6 +79,7 @@ final class Observer {
                 real.maintenance(),
                 real.lastPrimary(),
                 real.lastPrimaryIsCertain(),
+                real.missedWrites(),
                 real.record().with(none, Set.of()),
                 real.promotions(),
                 real.admitted(),

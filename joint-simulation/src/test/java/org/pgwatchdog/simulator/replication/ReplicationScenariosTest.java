@@ -120,6 +120,30 @@ final class ReplicationScenariosTest extends ScenarioFixture {
                 });
     }
 
+    /// Only B remembers a position of A, and it is a minute old. C is in the place of a witness node.
+    @Test
+    void aPositionFromBeforeAnIsolationDoesNotShowTheLoss() {
+        Runnable scenario =
+                () -> {
+                    run.pass(5000);
+                    stall(10 * FAILOVER, b, c);
+                    b.host.isolatedUntil = Long.MAX_VALUE;
+                    world.cluster.networkChanged();
+                    run.pass(60_000);
+                    world.faults.powerOff(a);
+                    c.host.killDaemon();
+                    c.host.startDaemon();
+                    b.host.isolatedUntil = 0;
+                    world.cluster.networkChanged();
+                    stall(0, b, c);
+                    run.pass(FAILOVER);
+                    assertThat(world.story)
+                            .anyMatch(line -> line.contains("more than replication_max_loss"));
+                    waitsFor(a);
+                };
+        passes(planWithoutRecord(3, 0, true, 100), scenario);
+    }
+
     @Test
     void aSlowPromotionIsNotFollowedByASecondOne() {
         revealsWithoutRecord(
@@ -290,6 +314,11 @@ final class ReplicationScenariosTest extends ScenarioFixture {
     }
 
     private static Plan planWithoutRecord(int size, int confirmations, boolean fenced) {
+        return planWithoutRecord(size, confirmations, fenced, -1);
+    }
+
+    private static Plan planWithoutRecord(
+            int size, int confirmations, boolean fenced, int maxLoss) {
         return new Plan(
                 size,
                 confirmations,
@@ -298,7 +327,7 @@ final class ReplicationScenariosTest extends ScenarioFixture {
                 fenced,
                 false,
                 false,
-                -1,
+                maxLoss,
                 SynchronousMode.OFF,
                 false);
     }

@@ -13,6 +13,7 @@ import org.pgwatchdog.replication.rules.Report;
 /// @param maintenance whether this node is in maintenance mode
 /// @param lastPrimary the last report of a primary that any node has seen
 /// @param lastPrimaryIsCertain whether that server has not been replaced since, because this node has led without interruption
+/// @param missedWrites whether the primary may have accepted writes for a long time after that report
 /// @param record the cluster record, which must have been read before the reports
 /// @param promotions what that record, or else this failover, knows about promotions
 /// @param admitted the backends that the next version of that record may name as the primary
@@ -24,6 +25,7 @@ public record Circumstances(
         boolean maintenance,
         Report lastPrimary,
         boolean lastPrimaryIsCertain,
+        boolean missedWrites,
         ClusterRecord record,
         Promotions promotions,
         IntPredicate admitted,

@@ -67,6 +67,7 @@ public final class Rehearsal {
                         false,
                         primary,
                         false,
+                        false,
                         record,
                         Promotions.NONE,
                         _ -> true,

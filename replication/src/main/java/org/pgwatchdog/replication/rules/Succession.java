@@ -73,6 +73,7 @@ public final class Succession {
     private boolean unfenced;
     private boolean keepsVoters;
     private boolean lastPrimaryIsCertain;
+    private boolean missedWrites;
     private IntPredicate besideLeader = _ -> false;
     private IntPredicate admitted = _ -> true;
 
@@ -283,6 +284,7 @@ public final class Succession {
         maintenanceIs(now.maintenance());
         primaryWasLast(now.lastPrimary());
         lastPrimaryIsCertain = now.lastPrimaryIsCertain();
+        missedWrites = now.missedWrites();
         recordIs(now.record());
         promotionsAre(now.promotions());
         chooseOnlyAmong(now.admitted());
@@ -1135,17 +1137,17 @@ public final class Succession {
     /// memory. A command without a daemon never has it, so an unfenced primary is exempt.
     ///
     /// For example, B and C lack 5 MB of WAL, and their nodes restart while the host of A is down. No loss is known then, although
-    /// there is one.
+    /// there is one. The same applies if B was cut off while A continued with the vote of a witness node.
     private Optional<String> unmeasuredLoss(DataLoss loss) {
         boolean isUnmeasured =
-                wish.lastPrimary().backend() < 0
+                (wish.lastPrimary().backend() < 0 || missedWrites)
                         && loss.unknown().stream()
                                 .anyMatch(one -> loss.isLost(one) && one.timeline() == 0);
         return isUnmeasured && limits.maxLossBytes() >= 0 && !unfenced && !loss.isSynchronous()
                 ? Optional.of(
-                        "no node has seen the WAL position of backend "
+                        "no node has seen the last WAL position of backend "
                                 + wish.lost()
-                                + " since its own start, so a promotion could lose more than replication_max_loss")
+                                + ", so a promotion could lose more than replication_max_loss")
                 : Optional.empty();
     }
 

@@ -137,6 +137,7 @@ final class SuccessionTest {
                         false,
                         NO_REPORT,
                         false,
+                        false,
                         ClusterRecord.NONE,
                         Promotions.NONE,
                         backend -> backend != 0,
