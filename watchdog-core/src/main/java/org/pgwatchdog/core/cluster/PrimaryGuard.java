@@ -13,6 +13,7 @@ import org.pgwatchdog.core.message.GuardedDatabases;
 import org.pgwatchdog.core.message.PeerExtension;
 import org.pgwatchdog.core.message.PrimaryPermit;
 import org.pgwatchdog.core.message.PrimaryRole;
+import org.pgwatchdog.core.model.BackendStatuses;
 import org.pgwatchdog.core.model.MonotonicTime;
 
 /// Each node's side of primary fencing: tracks the local backends that this node can fence, and whether they may accept
@@ -30,6 +31,7 @@ public final class PrimaryGuard {
     private static final Duration RESUME_PATIENCE = Duration.ofSeconds(10);
 
     private final ClusterState cluster;
+    private final ResumptionAmongNatives amongNatives;
     private List<Integer> guarded = List.of();
     private List<PrimaryRole> primaries = List.of();
 
@@ -49,6 +51,7 @@ public final class PrimaryGuard {
 
     PrimaryGuard(ClusterState cluster) {
         this.cluster = cluster;
+        this.amongNatives = new ResumptionAmongNatives(cluster);
     }
 
     /// What this node reports about its databases; empty if it guards none.
@@ -138,6 +141,14 @@ public final class PrimaryGuard {
             return;
         }
         said.flatMap(PeerExtension::permit).ifPresent(this::heard);
+    }
+
+    /// Handles the backend status of a leader that is a built-in watchdog, and is not carrying out a failover.
+    public void heardNativeStatus(BackendStatuses status) {
+        List<Integer> resuming = amongNatives.resumingOf(held, status);
+        if (until.isNever()) {
+            resume(resuming);
+        }
     }
 
     private int oldest() {

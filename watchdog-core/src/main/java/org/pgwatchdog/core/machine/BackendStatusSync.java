@@ -468,6 +468,9 @@ final class BackendStatusSync {
             warnOfUnknown(said.statuses());
             take(status);
         }
+        if (!from.runsPgwatchdog() && cluster.now().hasReached(halfWrittenUntil)) {
+            cluster.guard().heardNativeStatus(said.statuses());
+        }
     }
 
     /// Keeps the known primary if the leader names none, as long as it is not down. A native leader names none while
