@@ -109,12 +109,12 @@ final class FailoverTask {
                 && losesPrimary();
     }
 
-    /// The standbys one of which `failover_command` will promote: none if the primary stays, or if an operator has chosen.
+    /// The standbys one of which `failover_command` will promote: none if the primary stays, or if an operator has named one.
     List<Integer> successors() {
         BackendStatuses after = result;
         boolean open =
                 request().kind() == FailoverKind.DEGENERATE
-                        && !request().has(FailoverRequest.CONFIRMED)
+                        && !request().has(FailoverRequest.PROMOTE)
                         && losesPrimary();
         return after != null && open ? ClusterBackends.attached(after) : List.of();
     }

@@ -163,6 +163,15 @@ final class FailoverExecutorTest {
     }
 
     @Test
+    void anOperatorWhoDetachesThePrimaryHasChosenNoSuccessor() {
+        run.leads("uuu", 0);
+        run.furthest(2);
+        run.run(detach(0, FailoverRequest.CONFIRMED | FailoverRequest.SWITCHOVER));
+
+        assertThat(run.hooks()).containsExactly(new HookCall(HookCall.Kind.FAILOVER, 0, 2, 0, 0));
+    }
+
+    @Test
     void nobodyIsChosenForALostStandbyOrInASwitchover() {
         run.leads("uuu", 0);
         run.run(detach(2, 0));
