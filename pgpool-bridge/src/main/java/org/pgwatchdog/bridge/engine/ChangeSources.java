@@ -80,7 +80,8 @@ final class ChangeSources {
 
     /// Whether the pool detached the backend for want of an answer, not by an operator's order.
     private boolean isPoolsFailure(int backend) {
-        return desiredChanges.mayBeGivenBack() && (state.isGivenUp(backend) || blackout.isRecent());
+        return desiredChanges.mayBeGivenBack(backend)
+                && (state.isGivenUp(backend) || blackout.isRecent());
     }
 
     private DesiredChange poolDetached(int backend) {
@@ -95,7 +96,7 @@ final class ChangeSources {
     void poolReversed(int backend, boolean attached) {
         boolean stays =
                 attached
-                        && !desiredChanges.mayBeGivenBack()
+                        && !desiredChanges.mayBeGivenBack(backend)
                         && desiredChanges
                                 .find(DesiredChange.Aim.DETACH, backend)
                                 .filter(desired -> desired.isConfirmed() || desired.isUnclear())

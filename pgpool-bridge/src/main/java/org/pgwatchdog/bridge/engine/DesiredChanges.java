@@ -164,9 +164,43 @@ final class DesiredChanges {
                 state.settings().canApply() || desired.backend() == state.backends().primary();
         if (failure && state.settings().primaryReplica() && returnable) {
             compare(desired);
+        } else if (failure && isLastCopy(desired)) {
+            spare(desired);
         } else {
             askCluster(desired);
         }
+    }
+
+    /// Whether the pool replicates, and would have no backend left. No vote is needed in that mode, so a single node that
+    /// reaches no backend would otherwise end the service of all. A backend that the pool has detached itself may have missed
+    /// writes already, unless it was the only one.
+    private boolean isLastCopy(DesiredChange desired) {
+        if (!state.settings().poolReplicates()) {
+            return false;
+        }
+        return desired.origin() == DesiredChange.Origin.POOL
+                ? state.isOnlyAttached(desired.backend())
+                : state.backends().upBesides(desired.backend()).stream()
+                        .allMatch(this::isDetachmentRequested);
+    }
+
+    private boolean isDetachmentRequested(int backend) {
+        return votes.contains(backend) && find(DesiredChange.Aim.DETACH, backend).isPresent();
+    }
+
+    /// Probes the backend until it answers or is no longer the last one.
+    private void spare(DesiredChange desired) {
+        if (desired.refused() == 1) {
+            state.tell(
+                    NoticeLevel.WARN,
+                    "backend "
+                            + desired.backend()
+                            + " does not answer this node, but stays attached in the cluster: it"
+                            + " is the last attached backend");
+        }
+        desired.evidence(MonotonicTime.ZERO);
+        desired.waiting(DesiredChange.Step.DUE, state.now().plus(EngineLimits.RETRY));
+        callers.limitWait(desired.callers(), EngineLimits.VOTE_VISIT);
     }
 
     /// Whether it says that the backend has failed, which other nodes must confirm.
@@ -332,7 +366,7 @@ final class DesiredChanges {
 
     /// No operator detached this backend. Changes nothing once the request has been sent.
     void notOrdered(int backend) {
-        if (!mayBeGivenBack()) {
+        if (!mayBeGivenBack(backend)) {
             return;
         }
         find(DesiredChange.Aim.DETACH, backend)
@@ -349,13 +383,13 @@ final class DesiredChanges {
     }
 
     /// Whether a backend that the pool has left out for a moment may come back by itself. Not where pgpool writes to all
-    /// backends: it has missed what clients wrote meanwhile, and needs online recovery.
-    boolean mayBeGivenBack() {
-        return !state.settings().poolReplicates();
+    /// backends, and has another one: it has missed what clients wrote meanwhile, and needs online recovery.
+    boolean mayBeGivenBack(int backend) {
+        return !state.settings().poolReplicates() || state.isOnlyAttached(backend);
     }
 
     private void decide(DesiredChange desired, boolean alive, String detail) {
-        boolean explained = desired.isExplained() || !mayBeGivenBack();
+        boolean explained = desired.isExplained() || !mayBeGivenBack(desired.backend());
         if (alive && (desired.ifAlive().isEmpty() || !explained)) {
             falseAlarm(desired);
             return;
@@ -365,14 +399,16 @@ final class DesiredChanges {
                 want(
                         alive ? desired.ifAlive().orElseThrow() : desired.request(),
                         desired.reason()
-                                + (alive ? thoughAlive() : ", and it does not answer: " + detail),
+                                + (alive
+                                        ? thoughAlive(desired.backend())
+                                        : ", and it does not answer: " + detail),
                         desired.origin(),
                         desired.evidence());
         desired.callers().forEach(caller -> join(sure, caller));
     }
 
-    private String thoughAlive() {
-        return mayBeGivenBack()
+    private String thoughAlive(int backend) {
+        return mayBeGivenBack(backend)
                 ? ", although it answers, so an operator must have requested it"
                 : "; it answers, but may have missed writes since";
     }

@@ -28,6 +28,7 @@ final class EngineState {
     private MonotonicTime now = MonotonicTime.ZERO;
     private PoolRole role = PoolRole.ALONE;
     private MonotonicTime inTouchSince = MonotonicTime.ZERO;
+    private Optional<PoolView> pool = Optional.empty();
     private final Map<Integer, Alarm> alarms = new TreeMap<>();
     private final Map<Integer, MonotonicTime> failedChecks = new TreeMap<>();
     private long lastToken;
@@ -159,6 +160,17 @@ final class EngineState {
         return backends.isUnused(id)
                 ? Optional.of("backend " + id + " has not been attached yet")
                 : Optional.empty();
+    }
+
+    void poolSeen(PoolView view) {
+        pool = Optional.of(view);
+    }
+
+    /// Whether neither the cluster nor the local pool has another backend attached, so that this one cannot miss a write.
+    boolean isOnlyAttached(int id) {
+        return backends.up().equals(List.of(id))
+                && pool.filter(view -> backends.down().stream().noneMatch(view::isAttached))
+                        .isPresent();
     }
 
     /// The pool's health check has given the backend up, or one like it has.

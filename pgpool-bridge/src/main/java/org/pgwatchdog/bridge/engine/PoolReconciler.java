@@ -101,6 +101,7 @@ final class PoolReconciler {
         PoolView view = assumed.complete(told, state.backends().primary());
         PoolView before = last;
         last = view;
+        state.poolSeen(view);
         failedLooks = 0;
         if (!reachable) {
             reachable = true;
