@@ -2,7 +2,8 @@
 # replicated-by-pool.sh MODE PROGRAM DIRECTORY: two databases to which pgpool itself writes (backend_clustering_mode = MODE),
 # two pools, and PROGRAM beside each of them in relay mode. One pool loses its way to a database while clients go on
 # writing, first with pgwatchdog beside it, then without. Ends with 0 if no pool takes the database back without the writes
-# that it has missed. Needs root and namespaces of its own for network, processes and IPC.
+# that it has missed, and if one pool's broken health check does not detach the last database.
+# Needs root and namespaces of its own for network, processes and IPC.
 set -euo pipefail
 mode=$1 program=$2 work=$3
 binaries=$(ls -d /usr/lib/postgresql/*/bin | tail -n 1)
@@ -175,3 +176,9 @@ sleep 5
 watchdog 0
 await 60 "loss of database 1 at both pools" both down
 echo "rows: $(sql 25430 'select count(*) from t') and $(sql 25431 'select count(*) from t')"
+
+echo "the health check of pool 0 is refused by the last database"
+echo "health_check_user = 'unknown'" >>"$work/0/pgpool.conf"
+kill -HUP "$(tr -d '\0' <"$work/0/pgpool.pid")"
+await 30 "false alarm at pool 0" grep -q 'backend 0 answers, although' "$work/0/log"
+sql 28991 'insert into t values (2)' >/dev/null

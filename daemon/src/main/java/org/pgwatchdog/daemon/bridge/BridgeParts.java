@@ -138,10 +138,10 @@ final class BridgeParts {
 
     PoolAccess pool(ClientHold hold) {
         PoolTraces traces = traces();
-        boolean streaming = bridge.clusteringMode() == ClusteringMode.STREAMING_REPLICATION;
+        boolean byStatistics = bridge.clusteringMode() != ClusteringMode.LOGICAL_REPLICATION;
         var sessions = new PoolSessions(traces, endpoints, new KernelReset());
         return pcp().map(client ->
-                        new PcpPool(client, traces, sessions, entrance(), streaming)
+                        new PcpPool(client, traces, sessions, entrance(), byStatistics)
                                 .holding(hold)
                                 .withLoginFiles(
                                         List.of(

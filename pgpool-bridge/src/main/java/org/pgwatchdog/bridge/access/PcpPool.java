@@ -50,7 +50,7 @@ public final class PcpPool implements PoolAccess {
 
     /// A pool that is not freed when it hangs or mixes up its backends.
     ///
-    /// @param statisticsNamePrimary true in streaming replication mode
+    /// @param statisticsNamePrimary false in logical replication mode, whose primary they do not show
     public PcpPool(PcpClient client, PoolTraces traces, boolean statisticsNamePrimary) {
         this(
                 client,
@@ -61,7 +61,7 @@ public final class PcpPool implements PoolAccess {
     }
 
     /// @param entrance empty if the pool cannot mix up its backends
-    /// @param statisticsNamePrimary true in streaming replication mode
+    /// @param statisticsNamePrimary false in logical replication mode, whose primary they do not show
     public PcpPool(
             PcpClient client,
             PoolTraces traces,
