@@ -109,38 +109,49 @@ final class MemberExchange {
         return leftFor.isEmpty() && (other.supersedes(members()) || other.disowns(members()));
     }
 
-    /// Asks the hosts that a forced change has expelled whether their cluster had removed the host that has forced it. They are told
-    /// nothing, because an earlier release would yield to that change.
+    /// Asks the hosts that a forced change has expelled for their members. They are told nothing at first, because an earlier release
+    /// would yield even if its cluster had removed the host that has forced the change.
     void askExpelled() {
         Members own = members();
-        List<Task<Optional<Members>>> questions =
+        List<Task<Boolean>> questions =
                 ForcedFields.of(databases.records().known()).expelledFrom(own).stream()
-                        .map(host -> Task.start("members-exchange", () -> membersOf(host)))
+                        .map(host -> Task.start("members-exchange", () -> askExpelled(host, own)))
                         .toList();
         var time = new TimeLimit(ANSWER);
-        questions.forEach(question ->
-                question.await(time.remaining())
-                        .flatMap(answer -> answer)
-                        .ifPresent(answer -> compareWithExpelled(own, answer)));
+        questions.forEach(question -> {
+            var _ = question.await(time.remaining());
+        });
     }
 
-    /// A cluster that still lists one of these members will ask it, and then yields.
-    private void compareWithExpelled(Members own, Members other) {
-        if (own.conflictsWith(other)) {
-            learn(other);
-        } else if (!other.all().isEmpty()
-                && !other.recoveries().equals(own.recoveries())
-                && other.ids(_ -> true).stream().noneMatch(own::has)) {
-            warn(
-                    "hosts that were declared lost still run, and each side has removed the other, so they are now separate clusters; stop one of them");
+    /// Returns whether that host has answered.
+    private boolean askExpelled(Member host, Members own) {
+        try {
+            compareWithExpelled(host, own, node.membersOf(host));
+            return true;
+        } catch (IOException _) {
+            return false;
         }
     }
 
-    private Optional<Members> membersOf(Member host) {
-        try {
-            return Optional.of(node.membersOf(host));
-        } catch (IOException _) {
-            return Optional.empty();
+    /// A cluster that still lists one of these members will ask it, and then yields. One that has never had any of them cannot ask, so it is told.
+    private void compareWithExpelled(Member host, Members own, Members other) throws IOException {
+        if (own.conflictsWith(other)) {
+            learn(other);
+            return;
+        }
+        if (other.all().isEmpty()
+                || other.recoveries().equals(own.recoveries())
+                || other.ids(_ -> true).stream().anyMatch(own::has)) {
+            return;
+        }
+        if (own.supersedes(other) && own.ids(one -> one.id() < other.nextId()).isEmpty()) {
+            Members _ = node.exchange(host, own);
+            warn(
+                    "hosts that were declared lost have run again without knowing any present member, and were told to stop;"
+                            + " any commits that they have accepted meanwhile exist only there");
+        } else {
+            warn(
+                    "hosts that were declared lost still run, and each side has removed the other, so they are now separate clusters; stop one of them");
         }
     }
 

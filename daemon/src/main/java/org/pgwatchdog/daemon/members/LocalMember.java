@@ -225,15 +225,24 @@ public final class LocalMember implements MemberNode {
                     .orThrow()
                     .members();
         }
-        return askAsGuest(host, request);
+        return askAsGuest(host, request).members();
     }
 
     @Override
     public Members membersOf(Member host) throws IOException {
-        return askAsGuest(host, MemberRequest.list());
+        MemberReply reply = askAsGuest(host, MemberRequest.list());
+        if (reply.hasOtherDatabaseThan(systemId())) {
+            throw new IOException("it belongs to another cluster with the same key");
+        }
+        return reply.members();
     }
 
-    private Members askAsGuest(Member host, MemberRequest request) throws IOException {
+    /// The system identifier of the cluster's database; empty if the record has none.
+    String systemId() {
+        return node.records().local().record().base().bound().systemId();
+    }
+
+    private MemberReply askAsGuest(Member host, MemberRequest request) throws IOException {
         WatchdogSettings settings = node.settings().get();
         NodeAddress address =
                 settings.cluster().nodes().stream()
@@ -243,9 +252,7 @@ public final class LocalMember implements MemberNode {
         Socket socket = ServerAddresses.connect(host.host(), address.wdPort(), CONNECT_MAX);
         openQuestions.incrementAndGet();
         try {
-            return request.sendOn(socket, settings.auth().authentication(), ANSWER_MAX)
-                    .orThrow()
-                    .members();
+            return request.sendOn(socket, settings.auth().authentication(), ANSWER_MAX).orThrow();
         } finally {
             openQuestions.decrementAndGet();
         }

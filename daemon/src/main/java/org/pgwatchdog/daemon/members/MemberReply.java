@@ -27,6 +27,9 @@ public record MemberReply(
     /// The key in `parameters` of the JSON of the cluster-wide [NodeParameters]. Only the reply to a list has it.
     public static final String CLUSTER_WIDE = "cluster-wide";
 
+    /// The key in `parameters` of the system identifier in the cluster record. Release 0.3.0 does not send it.
+    static final String SYSTEM_ID = "system-id";
+
     public static final Codec<MemberReply> CODEC = OrderJson.codec(MemberReply.class);
 
     public MemberReply {
@@ -47,6 +50,12 @@ public record MemberReply(
 
     static MemberReply wouldRefuse(String reason) {
         return new MemberReply("", Members.NONE, List.of(), Map.of(), List.of(), reason);
+    }
+
+    /// Whether the answering node is known to belong to a cluster with another database than this one.
+    boolean hasOtherDatabaseThan(String systemId) {
+        String theirs = parameters.getOrDefault(SYSTEM_ID, "");
+        return !theirs.isEmpty() && !systemId.isEmpty() && !theirs.equals(systemId);
     }
 
     /// Returns this reply unless it is a refusal.

@@ -199,6 +199,8 @@ public record MemberRequests(LocalMember local, Optional<MemberChanges> changes)
                 request.kind() == MemberRequest.Kind.LIST
                         ? OrderJson.text(NodeParameters.of(settings).withoutConfidential())
                         : "",
+                MemberReply.SYSTEM_ID,
+                local.systemId(),
                 "wd_port",
                 Integer.toString(own.wdPort()),
                 "pgpool_port",

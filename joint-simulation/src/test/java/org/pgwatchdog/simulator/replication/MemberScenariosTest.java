@@ -187,6 +187,33 @@ final class MemberScenariosTest extends ScenarioFixture {
     }
 
     @Test
+    void theLostHostsYieldAlthoughTheyKnowNoMemberAnyMore() {
+        Runnable scenario =
+                () -> {
+                    List.of(b, c).forEach(world.faults::powerOff);
+                    run.pass(FAILOVER);
+                    operator.force(List.of(a));
+                    operator.add();
+                    operator.awaitCompletion();
+                    operator.remove(a.id);
+                    operator.awaitCompletion();
+                    assertThat(members().voters()).containsExactly(3);
+
+                    for (SimPostgres lost : List.of(b, c)) {
+                        lost.host.installed = true;
+                        world.faults.powerOn(lost);
+                    }
+                    run.pass(5000);
+
+                    assertThat(List.of(b, c)).allMatch(one -> one.host.daemon.isEmpty());
+                    operator.awaitCompletion();
+                    run.awaitService(Checker.NOT_WELL, 0);
+                };
+
+        assertThat(play(Mutant.NONE, scenario)).isEmpty();
+    }
+
+    @Test
     void aLoneHostWaitsForNoOtherOneAfterAPowerFailure() {
         Runnable scenario =
                 () -> {

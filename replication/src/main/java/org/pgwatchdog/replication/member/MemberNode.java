@@ -24,6 +24,8 @@ public interface MemberNode {
     Members exchange(Member host, Members own) throws IOException;
 
     /// Returns the members that a host has installed, without telling it those of this node.
+    ///
+    /// @throws IOException also if that host now belongs to a cluster with another database
     Members membersOf(Member host) throws IOException;
 
     /// Whether the core has a connection with this node, or is this node.
