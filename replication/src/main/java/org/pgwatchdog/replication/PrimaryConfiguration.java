@@ -29,6 +29,7 @@ public record PrimaryConfiguration(
         Path identFile,
         Optional<String> ident,
         boolean lacksSecrets) {
+    private static final String RESTORE_COMMAND = "restore_command";
 
     /// Finds the primary, and compares the running server of this host with it. Blocks.
     ///
@@ -82,7 +83,19 @@ public record PrimaryConfiguration(
                 values.put(name, wanted.text());
             }
         }
+        restoreCommand(pair, visible).ifPresent(command -> values.put(RESTORE_COMMAND, command));
         return values;
+    }
+
+    /// The hosts may differ in this parameter, so no comparison would report that a host archives WAL but cannot read the archive.
+    private static Optional<String> restoreCommand(ConfigurationPair pair, ServerProfile visible) {
+        return Optional.ofNullable(visible.settings().get(RESTORE_COMMAND))
+                .filter(setting -> setting.origin() == ServerProfile.Origin.FILE)
+                .map(Setting::value)
+                .filter(command ->
+                        !command.isEmpty()
+                                && pair.local().value(RESTORE_COMMAND).isEmpty()
+                                && !pair.isIntended(RESTORE_COMMAND));
     }
 
     private static Optional<String> rules(ConfigurationPair pair, String name, Path file)

@@ -116,6 +116,34 @@ class PrimaryComparisonTest {
         }
     }
 
+    @Test
+    void aJoiningHostGetsBothCommandsOfTheArchiveUnlessItHasItsOwnRestoreCommand()
+            throws Exception {
+        try (Trio trio = new Trio()) {
+            allowComparison(trio);
+            trio.sh(
+                    """
+                    printf '%s\\n' "archive_command = 'push'" "restore_command = 'get'" >>d0/postgresql.conf
+                    echo "restore_command = 'own'" >>d2/postgresql.conf
+                    """);
+            for (int id : List.of(0, 2)) {
+                trio.stop(id, "fast");
+                trio.start(id);
+            }
+
+            assertThat(copiedParameters(trio, 1))
+                    .containsEntry("archive_command", "push")
+                    .containsEntry("restore_command", "get");
+            trio.stop(1, "fast");
+            assertThat(copiedParameters(trio, 2)).doesNotContainKey("restore_command");
+        }
+    }
+
+    private static Map<String, String> copiedParameters(Trio trio, int id) throws IOException {
+        return PrimaryConfiguration.read(trio.plan(), id, trio.server(id), Trio.PATIENCE)
+                .parameters();
+    }
+
     /// The servers of one host have the same libraries, so only the answer about the local versions is altered.
     @Test
     void anotherVersionOfACollationLibraryIsReportedIfItIsUsed() throws Exception {
