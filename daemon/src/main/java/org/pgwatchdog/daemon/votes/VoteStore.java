@@ -64,6 +64,11 @@ public final class VoteStore implements AutoCloseable {
         return directory.resolve("pgwatchdog-" + wdPort + ".votes");
     }
 
+    /// The same for a node that stores the members.
+    public static Path memberFileIn(Path directory, int wdPort) {
+        return hidden(fileIn(directory, wdPort));
+    }
+
     private static Path hidden(Path usual) {
         return usual.resolveSibling(usual.getFileName() + "-as-member");
     }

@@ -22,6 +22,11 @@ public final class VoteText {
 
     private VoteText() {}
 
+    /// The file of a node that has never voted.
+    public static String ofNewNode() {
+        return new String(of(VoteRecord.NONE), StandardCharsets.US_ASCII);
+    }
+
     static byte[] of(VoteRecord record) {
         String line =
                 "pgwatchdog-votes 1 term="

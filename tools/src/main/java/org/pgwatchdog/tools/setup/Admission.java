@@ -1,5 +1,6 @@
 package org.pgwatchdog.tools.setup;
 
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -12,6 +13,8 @@ import org.pgwatchdog.bridge.conf.WatchdogSettings;
 import org.pgwatchdog.bridge.conf.WitnessSettings;
 import org.pgwatchdog.daemon.members.MemberLines;
 import org.pgwatchdog.daemon.members.MembersFile;
+import org.pgwatchdog.daemon.votes.VoteStore;
+import org.pgwatchdog.daemon.votes.VoteText;
 import org.pgwatchdog.replication.membership.Member;
 import org.pgwatchdog.replication.membership.Members;
 
@@ -84,7 +87,16 @@ record Admission(Members members, Member own, Map<String, String> parameters) {
         }
     }
 
-    FileChange file(WatchdogSettings settings, FileChange.Access access) {
-        return FileChange.of(MembersFile.of(settings).path(), MembersFile.textOf(members), access);
+    /// The votes and the members, in this order. A new node number has made no promise. Without its file, the node would not vote for up to a minute
+    /// while a member is down, although the majority may need that vote as soon as the server has caught up.
+    List<FileChange> files(WatchdogSettings settings, FileChange.Access access) {
+        Path votes =
+                VoteStore.memberFileIn(
+                        settings.control().stateDirectory(),
+                        settings.cluster().localAddress().wdPort());
+        return List.of(
+                FileChange.of(votes, VoteText.ofNewNode(), access),
+                FileChange.of(
+                        MembersFile.of(settings).path(), MembersFile.textOf(members), access));
     }
 }

@@ -13,13 +13,12 @@ import org.pgwatchdog.database.MaintenanceMarker;
 /// What `state_dir` remembers of an earlier membership. A new node number has made no promise, and the terms and versions of another
 /// history would mislead the cluster.
 record FormerState(WatchdogSettings settings) {
-    /// The action that removes it, or none if there is nothing to remove. It must precede the new file of the members.
+    /// The action that removes it, or none if there is nothing to remove. It must precede [Admission#files], which replaces the votes of a member.
     List<SetupPlan.Action> removal() throws IOException {
         Path state = settings.control().stateDirectory();
         int port = settings.cluster().localAddress().wdPort();
         List<Path> files =
                 Stream.of(
-                                "pgwatchdog-" + port + ".votes-as-member",
                                 "pgwatchdog-" + port + ".votes",
                                 "pgwatchdog-" + port + ".record",
                                 "pgwatchdog-" + port + ".configuration",
@@ -39,8 +38,7 @@ record FormerState(WatchdogSettings settings) {
                         DurableFiles.delete(file);
                     }
                     new MaintenanceMarker(state).set(false);
-                    return "removed: the votes and the cluster record of an earlier membership in "
-                            + state;
+                    return "removed: the state of an earlier membership in " + state;
                 };
         return List.of(removal.by(Delegates.ofThisHost().forLocation(files.getFirst())));
     }

@@ -119,7 +119,7 @@ record Rejoin(Configuration conf, WatchdogSettings settings) {
         if (!pool.changes().isEmpty()) {
             contents.put(conf.poolFile(), pool.content());
         }
-        List<FileChange> files = new ArrayList<>(List.of(admission.file(settings, access)));
+        List<FileChange> files = new ArrayList<>(admission.files(settings, access));
         contents.forEach((file, content) ->
                 files.add(new FileChange(file, content, new FileChange.Access.Open(), true)));
         WatchdogSettings next =

@@ -523,7 +523,7 @@ public final class Setup {
         report.addAll(aws.report());
         postgres.files().forEach(change -> files.add(namedByConfiguration(change)));
         files.addAll(postgres.ownFiles());
-        admission.ifPresent(given -> files.addFirst(given.file(result.settings(), secret())));
+        admission.ifPresent(given -> files.addAll(0, given.files(result.settings(), secret())));
         if (!result.settings().replication().managed()
                 && needsPromotion(result.settings().bridge())) {
             notes.add(
