@@ -207,15 +207,14 @@ final class ReplicationLines {
         if (request.replication().asynchronous()
                 && !conf.text(SynchronousSetting.NAME).map(PgpoolConf::isOff).orElse(true)) {
             throw new SetupRefusal(
-                    "--asynchronous does not change an existing cluster; set "
+                    "--asynchronous does not change an existing cluster; use pgwatchdog config set "
                             + SynchronousSetting.NAME
-                            + " = off on each node");
+                            + " off, and then pgwatchdog config restart");
         }
         if (request.replication().balancesLoad()
                 && conf.poolValue("load_balance_mode").map(PgpoolConf::isOff).orElse(false)) {
             throw new SetupRefusal(
-                    "--load-balance does not change an existing cluster; set load_balance_mode = on in "
-                            + conf.poolFile());
+                    "--load-balance does not change an existing cluster; use pgwatchdog config set, as in \"Turn on load balancing in a running cluster\" in docs/connect/clients.md");
         }
     }
 

@@ -93,8 +93,9 @@ class SetupDefaultsTest {
         Files.delete(link);
         assertThat(setup(0, THREE, PRIMARY)).doesNotContain("written:", "enabled:");
         assertThat(setup(2, THREE, PRIMARY, "--asynchronous"))
-                .contains("replication_synchronous = off");
-        assertThat(setup(2, THREE, PRIMARY, "--load-balance")).contains("load_balance_mode = on");
+                .contains("pgwatchdog config set replication_synchronous off");
+        assertThat(setup(2, THREE, PRIMARY, "--load-balance"))
+                .contains("pgwatchdog config set", "Turn on load balancing in a running cluster");
         assertThat(setup(2, THREE, PRIMARY, "--max-clients=200"))
                 .contains("use pgwatchdog config max-clients");
     }
