@@ -29,6 +29,13 @@ public record RestartStanding(
         Objects.requireNonNull(obstacle);
     }
 
+    /// The same with this obstacle, unless it has one.
+    RestartStanding orObstacle(String other) {
+        return obstacle.isEmpty()
+                ? new RestartStanding(leads, hasJoined, isSpare, regainsLeadership, other)
+                : this;
+    }
+
     static RestartStanding of(
             ClusterSnapshot cluster,
             WatchdogSettings settings,

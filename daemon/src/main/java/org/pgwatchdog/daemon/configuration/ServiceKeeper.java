@@ -215,13 +215,16 @@ final class ServiceKeeper {
         boolean restarts = isRestarting.get();
         try {
             ServiceTexts texts = files.read();
+            PendingRestarts pending = files.pending(texts);
+            Optional<String> obstacle =
+                    restarts ? Optional.empty() : files.restartObstacle(texts, pending);
             return new HostReport(
                     node,
                     files.describe(texts),
                     texts.users(),
-                    files.pending(texts),
+                    pending,
                     "",
-                    standing.get(),
+                    standing.get().orObstacle(obstacle.orElse("")),
                     restarts,
                     restartFailure);
         } catch (IOException e) {

@@ -107,7 +107,7 @@ record ClientAccess(boolean tls, List<String> rules, Map<String, String> passwor
             found.add(
                     lockout(
                             "Pgpool-II offers TLS on the leader, but not on node " + node,
-                            "set ssl = on there, and restart Pgpool-II"));
+                            "check ssl, ssl_cert and ssl_key there, and restart Pgpool-II"));
         }
         Lockouts.betweenPools(leader.rules, rules, leader.tls)
                 .or(() -> Lockouts.betweenPools(leader.rules, rules, false))

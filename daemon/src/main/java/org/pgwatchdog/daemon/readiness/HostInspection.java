@@ -22,6 +22,7 @@ import org.pgwatchdog.bridge.conf.WatchdogSettings;
 import org.pgwatchdog.command.time.Task;
 import org.pgwatchdog.core.model.Durations;
 import org.pgwatchdog.daemon.failover.DerivedLogins;
+import org.pgwatchdog.daemon.servicefiles.PoolDefects;
 import org.pgwatchdog.daemon.wiring.RunOptions;
 import org.pgwatchdog.replication.ServerReadiness;
 import org.pgwatchdog.replication.fitness.FindingKind;
@@ -47,6 +48,7 @@ final class HostInspection {
     private final RunOptions options;
     private final Supplier<WatchdogSettings> settings;
     private final NodeCondition condition;
+    private final PoolDefects defects;
     private final List<ServerReadiness> servers;
     private final Set<Integer> backends;
     private final Consumer<HostAnswer> listener;
@@ -81,6 +83,7 @@ final class HostInspection {
         this.options = options;
         this.settings = settings;
         this.condition = condition;
+        this.defects = new PoolDefects(settings);
         this.servers = servers;
         this.backends = servers.stream().map(ServerReadiness::backend).collect(Collectors.toSet());
         this.listener = listener;
@@ -150,7 +153,9 @@ final class HostInspection {
     private void takeFingerprint(ClusterView view) {
         WatchdogSettings now = settings.get();
         if (files.isEmpty()) {
-            files = new PoolReadiness(now, PgpoolConf.read(options.files()), options).files();
+            files =
+                    new PoolReadiness(now, PgpoolConf.read(options.files()), options, defects)
+                            .files();
         }
         List<Object> parts =
                 new ArrayList<>(
@@ -228,7 +233,8 @@ final class HostInspection {
                                     + " are invalid, so pgwatchdog may not start again",
                             "run pgwatchdog check-config on its host"));
         }
-        PoolReadiness pool = new PoolReadiness(now, PgpoolConf.read(options.files()), options);
+        PoolReadiness pool =
+                new PoolReadiness(now, PgpoolConf.read(options.files()), options, defects);
         files = pool.files();
         ClusterView view = question.view();
         ClientAccess access = null;

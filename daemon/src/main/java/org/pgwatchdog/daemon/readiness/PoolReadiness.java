@@ -24,6 +24,7 @@ import org.pgwatchdog.daemon.bridge.BackendTargets;
 import org.pgwatchdog.daemon.bridge.DatabaseDriver;
 import org.pgwatchdog.daemon.failover.DerivedLogins;
 import org.pgwatchdog.daemon.placement.BackendHosts;
+import org.pgwatchdog.daemon.servicefiles.PoolDefects;
 import org.pgwatchdog.daemon.wiring.LifecheckWiring;
 import org.pgwatchdog.daemon.wiring.RunOptions;
 import org.pgwatchdog.replication.Expiry;
@@ -42,7 +43,8 @@ import org.pgwatchdog.session.SessionException;
 /// Checks whether the Pgpool-II of this host would serve clients after a failover. Blocks, with a limit.
 ///
 /// @param settings as the files have them now, because Pgpool-II may have been reloaded without pgwatchdog
-record PoolReadiness(WatchdogSettings settings, PgpoolConf conf, RunOptions options) {
+record PoolReadiness(
+        WatchdogSettings settings, PgpoolConf conf, RunOptions options, PoolDefects defects) {
     private static final Duration LIMIT = Duration.ofSeconds(3);
 
     /// The SQLSTATE with which a standby refuses a serializable transaction.
@@ -57,7 +59,12 @@ record PoolReadiness(WatchdogSettings settings, PgpoolConf conf, RunOptions opti
                         settings.local().pidFile(),
                         bridge.pcpConf(),
                         bridge.pcpPassfile().orElse(options.pcpPassfile())));
-        Stream.of(bridge.passwordFile(), options.keyFile(), accessRules(), certificate())
+        Stream.of(
+                        bridge.passwordFile(),
+                        options.keyFile(),
+                        accessRules(),
+                        tlsFile("ssl_cert"),
+                        tlsFile("ssl_key"))
                 .flatMap(Optional::stream)
                 .forEach(files::add);
         conf.entries().stream()
@@ -69,7 +76,10 @@ record PoolReadiness(WatchdogSettings settings, PgpoolConf conf, RunOptions opti
 
     ClientAccess access() throws IOException {
         return ClientAccess.read(
-                isOn("ssl"), accessRules(), settings.bridge().passwordFile(), options.keyFile());
+                isOn("ssl") && defects.missingTls(conf).isEmpty(),
+                accessRules(),
+                settings.bridge().passwordFile(),
+                options.keyFile());
     }
 
     /// How the nodes that do not run on the primary's host connect to PostgreSQL.
@@ -108,8 +118,28 @@ record PoolReadiness(WatchdogSettings settings, PgpoolConf conf, RunOptions opti
                 List.of(
                         pcp(view),
                         rules().ofPoolAddresses(),
-                        certificate().flatMap(this::expiryOf)));
+                        defect(),
+                        tlsFile("ssl_cert").flatMap(this::expiryOf)));
         return found.stream().flatMap(Optional::stream).toList();
+    }
+
+    /// Missing TLS is only a warning, because the clients may not use it. [ClientAccess] compares it with the leader.
+    private Optional<HostFinding> defect() {
+        return defects.missingRules(conf)
+                .map(cause ->
+                        FindingKind.POOL_CANNOT_SERVE.onHost(
+                                cause, "correct the file, and reload Pgpool-II"))
+                .or(() ->
+                        defects.missingTls(conf)
+                                .map(cause ->
+                                        FindingKind.WOULD_NOT_RESTART.onHost(
+                                                cause,
+                                                "see its log, correct the certificate or the key, and restart it")))
+                .or(() ->
+                        defects.afterRestart(conf)
+                                .map(cause ->
+                                        FindingKind.WOULD_NOT_RESTART.onHost(
+                                                cause, "correct that on its host")));
     }
 
     private Optional<HostFinding> logins(BackendTarget target, Login search) {
@@ -222,8 +252,8 @@ record PoolReadiness(WatchdogSettings settings, PgpoolConf conf, RunOptions opti
         }
     }
 
-    private Optional<Path> certificate() {
-        return conf.value("ssl_cert")
+    private Optional<Path> tlsFile(String key) {
+        return conf.value(key)
                 .filter(name -> isOn("ssl") && !name.isEmpty())
                 .map(conf.directory()::resolve);
     }

@@ -143,7 +143,7 @@ public final class CheckedChange {
         String present = texts.value(Item.RULES).orElse("");
         String wanted = PoolHba.keepingChecks(other, present);
         PoolHba.requireValid(wanted);
-        host.requirePoolReads("-a|--hba-file", ServiceTexts.rulesFile(texts.all()));
+        host.requirePoolReads(ServiceHost.RULES_OPTION, ServiceTexts.rulesFile(texts.all()));
         WatchdogSettings settings = host.settings().get();
         List<InetAddress> addresses = new ArrayList<>(List.of(InetAddress.getLoopbackAddress()));
         settings.cluster()
@@ -205,6 +205,11 @@ public final class CheckedChange {
                 .anyMatch(one ->
                         one.name().matches("num_init_children|reserved_connections|max_pool"))) {
             requireRoomForClients(conf);
+        }
+        Optional<String> defect = new PoolDefects(host.settings()).ofCache(conf);
+        if (defect.isPresent()
+                && forPool.stream().anyMatch(one -> one.name().matches("mem(ory_|q)cache_.*"))) {
+            throw new IOException(defect.get());
         }
     }
 

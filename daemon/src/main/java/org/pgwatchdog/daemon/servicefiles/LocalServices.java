@@ -21,6 +21,7 @@ import org.pgwatchdog.replication.parameters.Confidential;
 public final class LocalServices {
     private final ServiceHost host;
     private final ServiceState state;
+    private final PoolDefects defects;
 
     /// The files at the start of this daemon, which are its last good configuration.
     private Map<Item, String> atStart = Map.of();
@@ -33,6 +34,7 @@ public final class LocalServices {
     public LocalServices(ServiceHost host, Path stateFile) {
         this.host = host;
         this.state = new ServiceState(stateFile);
+        this.defects = new PoolDefects(host.settings());
         this.files = host.options().files();
     }
 
@@ -162,6 +164,16 @@ public final class LocalServices {
                         .toList());
     }
 
+    /// Why a rolling restart must not continue: this Pgpool-II would not serve its clients after its pending restart, or does not
+    /// serve them now. The virtual IP could otherwise move here.
+    public Optional<String> restartObstacle(ServiceTexts texts, PendingRestarts pending) {
+        return pending.pool().isEmpty()
+                ? defects.missingRules(texts.pool())
+                        .or(() -> defects.missingTls(texts.pool()))
+                        .map(defect -> defect + "; see its log, correct the file, and restart it")
+                : defects.afterRestart(texts.pool());
+    }
+
     /// The edits that restore the values with which Pgpool-II runs.
     private FileEdits fallbackOfPool(PendingRestarts pending) {
         Map<String, String> used = state.pool().orElseThrow().values();
@@ -199,6 +211,10 @@ public final class LocalServices {
             // The fallback would not undo a manual error in another line.
             new PoolTrial(host.poolProgram(), host.settings().get().control().stateDirectory())
                     .run(texts.pool().entries(), List.of());
+            Optional<String> defect = defects.afterRestart(texts.pool());
+            if (defect.isPresent()) {
+                throw new IOException(defect.get());
+            }
         }
         host.root().write(fallbackOfPool(pending).asTrial());
         state.save();

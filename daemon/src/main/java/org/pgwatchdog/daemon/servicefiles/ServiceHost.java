@@ -31,6 +31,9 @@ public record ServiceHost(
         Supplier<WatchdogSettings> settings,
         Supplier<Reloader> reloader,
         RootRequests root) {
+    /// The option with which Pgpool-II reads another file than pool_hba.conf.
+    static final String RULES_OPTION = "-a|--hba-file";
+
     /// The reload of the daemon.
     public interface Reloader {
         /// What a reload with these settings would apply.
@@ -129,16 +132,21 @@ public record ServiceHost(
     ///
     /// @param option a regular expression for the spellings of the option
     void requirePoolReads(String option, Path file) throws IOException {
+        Optional<String> named = namedFile(poolProcess(), option);
+        if (named.isPresent() && !file.toString().equals(named.get())) {
+            throw new IOException(
+                    "Pgpool-II reads " + named.get() + ", but pgwatchdog would use " + file);
+        }
+    }
+
+    /// The argument of that option in the command line of a process.
+    static Optional<String> namedFile(Optional<ProcessHandle.Info> process, String option) {
         String arguments =
                 " "
-                        + poolProcess()
-                                .flatMap(ProcessHandle.Info::arguments)
+                        + process.flatMap(ProcessHandle.Info::arguments)
                                 .map(words -> String.join(" ", words))
                                 .orElse("");
         Matcher named = Pattern.compile(" (?:" + option + ")[ =]?(\\S+)").matcher(arguments);
-        if (named.find() && !file.toString().equals(named.group(1))) {
-            throw new IOException(
-                    "Pgpool-II reads " + named.group(1) + ", but pgwatchdog would use " + file);
-        }
+        return named.find() ? Optional.of(named.group(1)) : Optional.empty();
     }
 }

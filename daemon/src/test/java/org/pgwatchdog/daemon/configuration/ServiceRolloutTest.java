@@ -164,6 +164,22 @@ class ServiceRolloutTest {
         assertNothingChanged();
     }
 
+    /// Pgpool-II would cache results, and never invalidate them.
+    @Test
+    void queryCacheIsRefusedWithoutItsDirectory() throws IOException {
+        for (ServiceNode node : running.values()) {
+            node.append("pgpool.conf", "memqcache_oiddir = '" + node.file("log/oiddir") + "'");
+        }
+        assertThat(details(set("memory_cache_enabled", "on")))
+                .hasSize(3)
+                .allMatch(line -> line.contains("the query cache needs the directory"));
+
+        for (ServiceNode node : running.values()) {
+            Files.createDirectory(node.file("log"));
+        }
+        assertThat(set("memory_cache_enabled", "on").isApplied()).isTrue();
+    }
+
     @Test
     void commandIsRefusedExactlyIfItWouldRunAsRoot() throws IOException {
         Result result = set("on_event_command", "notify --token 'hunter2'");

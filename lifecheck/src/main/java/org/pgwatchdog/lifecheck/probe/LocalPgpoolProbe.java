@@ -19,6 +19,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.regex.Pattern;
 import org.pgwatchdog.command.PidFiles;
 import org.pgwatchdog.lifecheck.LifecheckLimits;
@@ -165,6 +166,16 @@ public final class LocalPgpoolProbe {
                             }
                         });
         return full.get();
+    }
+
+    /// Whether pgpool accepts a request for TLS; empty if it gives neither answer. It logs the missing handshake.
+    public Optional<Boolean> offersTls() {
+        var answer = new AtomicInteger();
+        boolean _ =
+                isMute(
+                        new InetSocketAddress(settings.host(), settings.port()),
+                        socket -> answer.set(new QuietGreeting().exchange(socket)));
+        return Optional.of(answer.get() == 'S').filter(yes -> yes || answer.get() == 'N');
     }
 
     private static void askForSalt(Socket socket) throws IOException {
