@@ -112,7 +112,8 @@ final class ServiceRollout {
 
     /// Makes the changes that [#check] has found valid. The first host is not the leader, if there is another one.
     ///
-    /// @param isIrrevocable whether the other hosts need the changes even if the first one fails, as after the change of a role's password
+    /// @param isIrrevocable whether clients are locked out until the hosts have the changes, as after the change of a role's password.
+    ///     All hosts then get them at once, so that none depends on another one, or on this one for long
     ConfigurationResult apply(boolean isIrrevocable) {
         List<NodeId> ready =
                 nodes.running().stream()
@@ -125,10 +126,11 @@ final class ServiceRollout {
         if (ready.isEmpty()) {
             return result(List.of(), false);
         }
-        HostResult first = requests.change(ready.subList(0, 1), stored, true).getFirst();
-        update(first);
-        List<NodeId> rest = ready.subList(1, ready.size());
-        if (!first.isAccepted() && !isIrrevocable) {
+        int leading = isIrrevocable ? 0 : 1;
+        List<HostResult> first = requests.change(ready.subList(0, leading), stored, true);
+        first.forEach(this::update);
+        List<NodeId> rest = ready.subList(leading, ready.size());
+        if (!first.stream().allMatch(HostResult::isAccepted)) {
             rest.forEach(node ->
                     put(
                             HostResult.of(

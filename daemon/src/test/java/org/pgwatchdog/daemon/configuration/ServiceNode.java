@@ -60,6 +60,7 @@ final class ServiceNode
     boolean canWrite = true;
     boolean isEarlierRelease;
     String obstacle = "";
+    Runnable beforeWrite = () -> {};
 
     private final int id;
     private final Path directory;
@@ -225,6 +226,9 @@ final class ServiceNode
     public void write(FileEdits edits) throws IOException {
         if (!isPermitted) {
             throw new IOException("not permitted");
+        }
+        if (!edits.isTrial()) {
+            beforeWrite.run();
         }
         if (!canWrite && !edits.isTrial()) {
             throw new IOException("the disk is full");

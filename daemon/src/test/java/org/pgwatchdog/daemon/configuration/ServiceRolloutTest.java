@@ -6,10 +6,12 @@ import static org.assertj.core.api.Assertions.assertThatIOException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -17,6 +19,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.pgwatchdog.command.Account;
+import org.pgwatchdog.command.time.Waits;
 import org.pgwatchdog.daemon.configuration.ServiceCommand.Kind;
 import org.pgwatchdog.daemon.configuration.ServiceCommand.Password;
 import org.pgwatchdog.daemon.configuration.ServiceCommand.Result;
@@ -55,7 +58,12 @@ class ServiceRolloutTest {
     }
 
     private Result password(String user, String text) throws IOException {
-        return node(0).prepare(
+        return password(0, user, text);
+    }
+
+    private Result password(int host, String user, String text) throws IOException {
+        return node(host)
+                .prepare(
                         new ServiceCommand(
                                 Kind.PASSWORD, user, "", 0, null, new Password(text, false), false))
                 .password();
@@ -152,6 +160,23 @@ class ServiceRolloutTest {
         assertThat(result.services().stored()).isTrue();
         assertThat(node(0).file("pool_passwd")).content().contains("\napp:AES");
         assertThat(node(2).file("pool_passwd")).content().contains("\napp:AES");
+    }
+
+    /// The host of the command can lose its power while it writes its own file.
+    @Test
+    void passwordReachesTheOtherHostsWhileTheFirstIsStillWriting() throws IOException {
+        var hasReached = new AtomicBoolean();
+        node(1).beforeWrite =
+                () ->
+                        hasReached.set(
+                                Waits.until(
+                                        Duration.ofSeconds(10),
+                                        Duration.ofMillis(20),
+                                        () -> !node(2).store.changes().changes().isEmpty()));
+
+        var _ = password(1, "app", "new");
+
+        assertThat(hasReached).isTrue();
     }
 
     @Test
