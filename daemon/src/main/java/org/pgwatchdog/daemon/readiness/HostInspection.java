@@ -22,7 +22,7 @@ import org.pgwatchdog.bridge.conf.WatchdogSettings;
 import org.pgwatchdog.command.time.Task;
 import org.pgwatchdog.core.model.Durations;
 import org.pgwatchdog.daemon.failover.DerivedLogins;
-import org.pgwatchdog.daemon.servicefiles.PoolDefects;
+import org.pgwatchdog.daemon.servicefiles.PoolFileErrors;
 import org.pgwatchdog.daemon.wiring.RunOptions;
 import org.pgwatchdog.replication.ServerReadiness;
 import org.pgwatchdog.replication.fitness.FindingKind;
@@ -48,7 +48,7 @@ final class HostInspection {
     private final RunOptions options;
     private final Supplier<WatchdogSettings> settings;
     private final NodeCondition condition;
-    private final PoolDefects defects;
+    private final PoolFileErrors defects;
     private final List<ServerReadiness> servers;
     private final Set<Integer> backends;
     private final Consumer<HostAnswer> listener;
@@ -83,7 +83,7 @@ final class HostInspection {
         this.options = options;
         this.settings = settings;
         this.condition = condition;
-        this.defects = new PoolDefects(settings);
+        this.defects = new PoolFileErrors(settings);
         this.servers = servers;
         this.backends = servers.stream().map(ServerReadiness::backend).collect(Collectors.toSet());
         this.listener = listener;

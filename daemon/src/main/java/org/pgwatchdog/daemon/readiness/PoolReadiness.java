@@ -24,7 +24,7 @@ import org.pgwatchdog.daemon.bridge.BackendTargets;
 import org.pgwatchdog.daemon.bridge.DatabaseDriver;
 import org.pgwatchdog.daemon.failover.DerivedLogins;
 import org.pgwatchdog.daemon.placement.BackendHosts;
-import org.pgwatchdog.daemon.servicefiles.PoolDefects;
+import org.pgwatchdog.daemon.servicefiles.PoolFileErrors;
 import org.pgwatchdog.daemon.wiring.LifecheckWiring;
 import org.pgwatchdog.daemon.wiring.RunOptions;
 import org.pgwatchdog.replication.Expiry;
@@ -44,7 +44,7 @@ import org.pgwatchdog.session.SessionException;
 ///
 /// @param settings as the files have them now, because Pgpool-II may have been reloaded without pgwatchdog
 record PoolReadiness(
-        WatchdogSettings settings, PgpoolConf conf, RunOptions options, PoolDefects defects) {
+        WatchdogSettings settings, PgpoolConf conf, RunOptions options, PoolFileErrors defects) {
     private static final Duration LIMIT = Duration.ofSeconds(3);
 
     /// The SQLSTATE with which a standby refuses a serializable transaction.

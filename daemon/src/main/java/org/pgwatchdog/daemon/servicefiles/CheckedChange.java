@@ -206,7 +206,7 @@ public final class CheckedChange {
                         one.name().matches("num_init_children|reserved_connections|max_pool"))) {
             requireRoomForClients(conf);
         }
-        Optional<String> defect = new PoolDefects(host.settings()).ofCache(conf);
+        Optional<String> defect = new PoolFileErrors(host.settings()).ofCache(conf);
         if (defect.isPresent()
                 && forPool.stream().anyMatch(one -> one.name().matches("mem(ory_|q)cache_.*"))) {
             throw new IOException(defect.get());

@@ -21,7 +21,7 @@ import org.pgwatchdog.replication.parameters.Confidential;
 public final class LocalServices {
     private final ServiceHost host;
     private final ServiceState state;
-    private final PoolDefects defects;
+    private final PoolFileErrors defects;
 
     /// The files at the start of this daemon, which are its last good configuration.
     private Map<Item, String> atStart = Map.of();
@@ -34,7 +34,7 @@ public final class LocalServices {
     public LocalServices(ServiceHost host, Path stateFile) {
         this.host = host;
         this.state = new ServiceState(stateFile);
-        this.defects = new PoolDefects(host.settings());
+        this.defects = new PoolFileErrors(host.settings());
         this.files = host.options().files();
     }
 

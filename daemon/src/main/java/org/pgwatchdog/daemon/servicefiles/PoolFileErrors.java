@@ -19,7 +19,7 @@ import org.pgwatchdog.replication.hba.HbaFile.Dialect;
 /// outdated rows. A running Pgpool-II hides such an error, because it keeps its rules and its TLS key. Blocks, with a limit. Thread-safe.
 ///
 /// The files are not judged if Pgpool-II runs in a container or as another user, because it may then see other files.
-public final class PoolDefects {
+public final class PoolFileErrors {
     private static final String CACHE_DIRECTORY = "/var/log/pgpool/oiddir";
 
     private final Supplier<WatchdogSettings> settings;
@@ -28,7 +28,7 @@ public final class PoolDefects {
     private volatile long offersTls;
 
     /// @param settings returns the settings in force
-    public PoolDefects(Supplier<WatchdogSettings> settings) {
+    public PoolFileErrors(Supplier<WatchdogSettings> settings) {
         this.settings = settings;
     }
 
