@@ -32,6 +32,7 @@ final class PoolChanges {
 
     private final Configuration conf;
     private final ConfEdit edit;
+    private final List<String> notes = new ArrayList<>();
 
     /// @param more lines that it needs besides
     PoolChanges(
@@ -53,7 +54,8 @@ final class PoolChanges {
                                                     .anyMatch(node -> node.id().value() == id)))
                     .forEach(edit::unset);
         }
-        if (!value("use_watchdog").map(PgpoolConf::isOff).orElse(true)) {
+        boolean migrates = !value("use_watchdog").map(PgpoolConf::isOff).orElse(true);
+        if (migrates) {
             edit.set("use_watchdog", "off");
         }
         if (mode != BridgeSettings.Mode.OFF
@@ -68,7 +70,7 @@ final class PoolChanges {
         if (mode == BridgeSettings.Mode.MANAGED
                 || (mode == BridgeSettings.Mode.RELAY
                         && settings.bridge().checksStreamingBackends())) {
-            ignoreErrorsOfSessions();
+            ignoreErrorsOfSessions(migrates && mode == BridgeSettings.Mode.RELAY);
         }
         if (settings.replication().managed()
                 && value(IN_TURNS).isEmpty()
@@ -90,9 +92,17 @@ final class PoolChanges {
     }
 
     /// Pgpool-II would detach a running backend after an error in one session. That looks like an operator's request, which needs no vote.
-    private void ignoreErrorsOfSessions() {
+    ///
+    /// @param besideBuiltIn whether other hosts may still run the built-in watchdog, which compares `failover_on_backend_error`
+    private void ignoreErrorsOfSessions(boolean besideBuiltIn) {
         String onError = conf.original().writtenName("failover_on_backend_error");
-        if (!value(onError).map(PgpoolConf::isOff).orElse(false)) {
+        boolean isOn = !value(onError).map(PgpoolConf::isOff).orElse(false);
+        if (isOn && besideBuiltIn) {
+            notes.add(
+                    "when all hosts are migrated, run this command again on each. It then turns "
+                            + onError
+                            + " off, with which one reset connection causes a failover without a vote");
+        } else if (isOn) {
             edit.set(onError, "off");
         }
         // Without the line it is on in 4.3.5 and 4.5.0, among others, whatever their sample says.
@@ -167,6 +177,11 @@ final class PoolChanges {
             lines.add(change.key() + " = " + change.value() + was);
         }
         return lines;
+    }
+
+    /// What the operator must do later.
+    List<String> notes() {
+        return List.copyOf(notes);
     }
 
     /// The parameters that are changed.

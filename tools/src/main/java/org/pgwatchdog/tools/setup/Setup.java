@@ -792,6 +792,7 @@ public final class Setup {
         Set<String> planned = new HashSet<>(settings.writtenParameters());
         planned.addAll(changes.names());
         conf.inherited().note(planned).ifPresent(notes::add);
+        notes.addAll(changes.notes());
         Path pcpConf = conf.poolFile().resolveSibling("pcp.conf");
         Optional<String> pcpLine =
                 login.isPresent() ? PoolChanges.pcpLine(pcpConf, login.get()) : Optional.empty();

@@ -469,7 +469,11 @@ class SetupCommandTest {
                                 .formatted(mode, period));
 
         assertThat(execute("--edit-pgpool")).as("%s", err).isZero();
+        // The built-in watchdogs of the other hosts would report a difference.
+        assertThat(Files.readString(pool)).doesNotContain("failover_on_backend_error");
+        assertThat(out.toString().contains("when all hosts are migrated")).isEqualTo(ignores);
 
+        assertThat(execute("--edit-pgpool")).as("%s", err).isZero();
         assertThat(Files.readAllLines(pool))
                 .filteredOn(line -> line.matches("failover_on_backend_(error|shutdown) = off"))
                 .hasSize(ignores ? 2 : 0);
