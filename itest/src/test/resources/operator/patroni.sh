@@ -40,13 +40,14 @@ END
     systemctl start patroni
 }
 
-# Makes this host's database the primary, once all of them run.
+# Makes this host's database the primary, once all of them run. patronictl also succeeds if Patroni refuses the switchover.
 lead() {
     for _ in {1..60}; do
         if [ "$(patronictl -c $conf list -f tsv | grep -cE 'running|streaming')" = ${#addresses[@]} ]; then
-            patronictl -c $conf list -f tsv | grep "member$number.*Leader" ||
-                patronictl -c $conf switchover main --candidate "member$number" --force
-            return
+            if patronictl -c $conf list -f tsv | grep "member$number.*Leader"; then
+                return
+            fi
+            patronictl -c $conf switchover main --candidate "member$number" --force || :
         fi
         sleep 1
     done
