@@ -43,6 +43,7 @@
               <includes>
                 <include>org/pgwatchdog/replication/Trio*</include>
                 <include>org/pgwatchdog/replication/Faults*</include>
+                <include>org/pgwatchdog/replication/CondaPostgres*</include>
               </includes>
             </configuration>
           </execution>

@@ -1,24 +1,34 @@
 package org.pgwatchdog.replication;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import java.nio.file.Path;
 import java.time.Duration;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.pgwatchdog.replication.step.Polling;
 
 /// Background processes of PostgreSQL 17 and later for which a promotion waits.
 @Tag("slow")
 @Tag("night")
 final class BlockedPromotionTest {
+    private static Path programs;
+
+    /// In this release, a promotion waits for both processes.
+    @BeforeAll
+    static void install(@TempDir Path directory) throws Exception {
+        programs = CondaPostgres.install(directory, "18.3");
+    }
+
     /// Only minor releases before 17.10 and 18.4 wait for that worker. The stopped WAL sender keeps its connection open, like a lost host.
     @Test
     void aSlotSynchronizationThatWaitsForTheLostPrimaryDoesNotBlockThePromotion() throws Exception {
         try (Faults faults =
-                Faults.inSynchronousCluster("wal_level = logical", "hot_standby_feedback = on")) {
+                Faults.inSynchronousCluster(
+                        new Trio(programs, "wal_level = logical", "hot_standby_feedback = on"))) {
             Trio trio = faults.trio();
-            assumeTrue(trio.report(1).server().version() >= 17, "needs sync_replication_slots");
             trio.sql(1, "ALTER SYSTEM SET sync_replication_slots = on; SELECT pg_reload_conf()");
             String senders =
                     "SELECT pid FROM pg_stat_activity WHERE application_name ~ 'slotsync|db1' AND datname IS NOT NULL AND state = 'idle'";
@@ -47,9 +57,9 @@ final class BlockedPromotionTest {
     @Test
     void aSleepingSummarizerDoesNotDelayThePromotion() throws Exception {
         try (Faults faults =
-                Faults.inSynchronousCluster("archive_mode = on", "archive_command = 'true'")) {
+                Faults.inSynchronousCluster(
+                        new Trio(programs, "archive_mode = on", "archive_command = 'true'"))) {
             Trio trio = faults.trio();
-            assumeTrue(trio.report(1).server().version() >= 17, "needs summarize_wal");
             trio.sql(1, "ALTER SYSTEM SET summarize_wal = on; SELECT pg_reload_conf()");
             trio.until(
                     "the summarizer",

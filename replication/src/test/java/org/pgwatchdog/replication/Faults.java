@@ -24,7 +24,11 @@ record Faults(Trio trio) implements AutoCloseable {
 
     /// Forms a cluster in which both standbys are synchronous and have row 1, and no commit completes without one of them.
     static Faults inSynchronousCluster(String... settings) throws Exception {
-        Trio trio = new Trio(settings);
+        return inSynchronousCluster(new Trio(settings));
+    }
+
+    /// The same with servers that have not been started yet.
+    static Faults inSynchronousCluster(Trio trio) throws Exception {
         trio.sh("mkdir archive");
         trio.limits = new FailoverLimits(-1, Duration.ZERO, SynchronousMode.STRICT);
         trio.form().awaitRecord(0, 1, 2);

@@ -4,10 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,6 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.pgwatchdog.replication.CondaPostgres;
 import org.pgwatchdog.replication.RealServers;
 
 /// The model of PostgreSQL and a real server get the same operations, and must show the same state after each of them.
@@ -44,26 +42,7 @@ final class PostgresModelTest {
         INSTALLATIONS.add(RealServers.installedPrograms());
         Integer release = Integer.getInteger("conformance.release");
         if (release != null) {
-            Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwxr-xr-x"));
-            Path prefix = directory.resolve("postgresql-" + release);
-            Process process =
-                    new ProcessBuilder(
-                                    "timeout",
-                                    "900",
-                                    "micromamba",
-                                    "create",
-                                    "-qy",
-                                    "-c",
-                                    "conda-forge",
-                                    "-p",
-                                    prefix.toString(),
-                                    "postgresql=" + release)
-                            .redirectErrorStream(true)
-                            .start();
-            String output =
-                    new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-            assertThat(process.waitFor()).as(output).isZero();
-            INSTALLATIONS.add(prefix.resolve("bin"));
+            INSTALLATIONS.add(CondaPostgres.install(directory, release.toString()));
         }
     }
 
