@@ -208,6 +208,13 @@ public final class CoreCluster {
             life().askOperator(0, new Event.PauseRequested(0, pause));
         }
 
+        /// Runs `pgwatchdog switchover`.
+        public void switchover() {
+            life().askOperator(
+                            0,
+                            new Event.SwitchoverRequested(0, Optional.empty(), Optional.empty()));
+        }
+
         private NodeLife life() {
             return Objects.requireNonNull(life);
         }

@@ -14,7 +14,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.pgwatchdog.core.cluster.CoreLimits;
 import org.pgwatchdog.replication.membership.Member;
 
-/// `force-quorum` after hosts were lost during a pause, in which leases and permits last for minutes.
+/// `force-quorum` after hosts were lost during a pause, in which leases last for minutes.
 @Tag("slow")
 @Tag("ci")
 final class PausedQuorumScenariosTest extends ScenarioFixture {
@@ -102,11 +102,6 @@ final class PausedQuorumScenariosTest extends ScenarioFixture {
         lost.forEach(world.faults::powerOff);
         run.pass(20_000);
         return now;
-    }
-
-    private void pause(SimPostgres server, boolean pause) {
-        world.cluster.nodeOf(server.host.daemon.orElseThrow()).core.pause(pause);
-        run.pass(3000);
     }
 
     private CompletableFuture<String> beginForce(List<SimPostgres> kept) {

@@ -70,6 +70,12 @@ abstract class ScenarioFixture {
         run.passUntil(server::isPrimary);
     }
 
+    /// Runs `pgwatchdog pause` or `pgwatchdog resume` on the host of this server.
+    void pause(SimPostgres server, boolean pause) {
+        world.cluster.nodeOf(server.host.daemon.orElseThrow()).core.pause(pause);
+        run.pass(3000);
+    }
+
     void stall(long millis, SimPostgres... standbys) {
         for (SimPostgres standby : standbys) {
             standby.receivesFrom = world.now() + millis;

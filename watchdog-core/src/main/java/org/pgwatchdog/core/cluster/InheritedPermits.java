@@ -7,6 +7,7 @@ import org.pgwatchdog.core.message.PeerExtension;
 import org.pgwatchdog.core.model.Durations;
 import org.pgwatchdog.core.model.MonotonicTime;
 import org.pgwatchdog.core.model.NodeId;
+import org.pgwatchdog.core.model.WatchdogConfig;
 
 /// Determines when the permits of earlier leaders have expired (docs/development/leases-and-permits.md, "Why two primaries never accept writes").
 ///
@@ -66,14 +67,7 @@ final class InheritedPermits {
     ///
     /// @return when the earlier permits have expired if too few nodes report
     MonotonicTime elected() {
-        Duration longest =
-                Durations.longer(cluster.lease().asks(), cluster.voter().record().promise());
-        for (RemoteNode node : cluster.remotes()) {
-            Duration promise =
-                    node.lease().map(said -> said.record().promise()).orElse(Duration.ZERO);
-            longest = Durations.longer(longest, promise);
-        }
-        longest = cluster.rules().inheritedPermit(longest);
+        Duration longest = cluster.rules().inheritedPermit(longestPermit());
         longestNanos = longest.toNanos();
         reports.clear();
         // The voters that supported an earlier leader may have left with the last change of the
@@ -82,6 +76,23 @@ final class InheritedPermits {
                 cluster.local().startedAt().laterOf(cluster.electorate().changedAt()).plus(longest);
         reports.put(cluster.localId(), othersUntil.laterOf(supportedUntil).laterOf(restarted));
         return cluster.now().plus(longest);
+    }
+
+    /// No permit is longer than the promises to its leader. A pause lengthens the promises but not the permits, so the longest lease
+    /// of the configuration replaces such a promise.
+    private Duration longestPermit() {
+        Duration longest =
+                Durations.longer(cluster.lease().asks(), cluster.voter().record().promise());
+        for (RemoteNode node : cluster.remotes()) {
+            Duration promise =
+                    node.lease().map(said -> said.record().promise()).orElse(Duration.ZERO);
+            longest = Durations.longer(longest, promise);
+        }
+        if (longest.compareTo(CoreLimits.PAUSE_PROMISE) < 0) {
+            return longest;
+        }
+        Duration lease = cluster.config().lease().map(WatchdogConfig.Lease::length).orElse(longest);
+        return Durations.longer(lease, CoreLimits.RESTART_PROMISE);
     }
 
     /// Takes the report of a node that has answered a beacon. A node does not know what its previous process has promised or

@@ -238,6 +238,17 @@ public final class Lease {
         return ends;
     }
 
+    /// The end of a permit that is counted from this time. A pause lengthens the lease, but no permit. A failover would have to wait
+    /// minutes for such a permit, and a leader that is elected after the pause would not know of it.
+    MonotonicTime endOfPermitFrom(MonotonicTime from) {
+        return cluster.pause().paused() ? ends.earlierOf(from.plus(times().length())) : ends;
+    }
+
+    /// The end of the permit for the leader's own host. Each beacon renews it while the lease lasts, even if no node answers.
+    MonotonicTime endOfOwnPermit() {
+        return endOfPermitFrom(questions.lastAsked().orElse(cluster.now()));
+    }
+
     /// How long the VIP may be held; empty if no lease is held.
     public Optional<Duration> remaining(MonotonicTime now) {
         return held && cluster.rules().isHeld(now, ends)

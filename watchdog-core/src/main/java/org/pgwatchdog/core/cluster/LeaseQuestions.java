@@ -40,6 +40,11 @@ final class LeaseQuestions implements Iterable<LeaseQuestions.Question> {
                 .filter(question -> question.ids.size() <= NodeId.MAX);
     }
 
+    /// When the last question was sent.
+    Optional<MonotonicTime> lastAsked() {
+        return Optional.ofNullable(asked.peekLast()).map(question -> question.asked);
+    }
+
     void clear() {
         asked.clear();
         beacon = Optional.empty();

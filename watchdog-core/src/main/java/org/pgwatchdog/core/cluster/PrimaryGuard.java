@@ -17,7 +17,7 @@ import org.pgwatchdog.core.model.BackendStatuses;
 import org.pgwatchdog.core.model.MonotonicTime;
 
 /// Each node's side of primary fencing: tracks the local backends that this node can fence, and whether they may accept
-/// writes (docs/failover/safety.md, "Fencing of the primary"). The leader permits its own backends for the duration of its lease. Every
+/// writes (docs/failover/safety.md, "Fencing of the primary"). The leader permits its own backends while it has its lease. Every
 /// other node uses the permit that the leader sends in each beacon ([PrimaryPermits]).
 ///
 /// This class does nothing when a permit expires, because the driver knows the expiry time and enforces it. For
@@ -179,7 +179,7 @@ public final class PrimaryGuard {
         return !cluster.electorate().isStored() && !cluster.isMajority(cluster.votingMembers() - 1);
     }
 
-    /// Renews the permit of the leader's own backends, which lasts as long as its lease. Called in each step.
+    /// Renews the permit of the leader's own backends. Called in each step.
     public void tick() {
         if (cluster.electorate().isJoint() || !cluster.electorate().votes(cluster.localId())) {
             // A claim of the primary address counts each report as one vote of a simple majority.
@@ -192,12 +192,10 @@ public final class PrimaryGuard {
         if (cluster.leadsLocally() && cluster.lease().permits()) {
             resume(permits.resumingOf(report()));
             if (permits.isDecidedFor(guarded)) {
-                MonotonicTime end =
-                        permits.isLimited() && !isIndispensable()
-                                ? cluster.lease().ends()
-                                : MonotonicTime.NEVER;
-                permit(permits.allowedOf(guarded), end);
-                permits.noteIssued(allowed, cluster.lease().ends());
+                MonotonicTime end = cluster.lease().endOfOwnPermit();
+                boolean expires = permits.isLimited() && !isIndispensable();
+                permit(permits.allowedOf(guarded), expires ? end : MonotonicTime.NEVER);
+                permits.noteIssued(allowed, end);
             }
             // As on other nodes, this does not wait for a holder: an outdated primary may be what
             // prevents the choice.

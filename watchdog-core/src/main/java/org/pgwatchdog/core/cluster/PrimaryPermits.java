@@ -207,7 +207,7 @@ public final class PrimaryPermits {
     /// Stops renewing the holder's permit. No other backend gets one until it has expired.
     void withdraw() {
         holder = NONE;
-        withdrawnUntil = cluster.lease().ends();
+        withdrawnUntil = cluster.lease().endOfPermitFrom(cluster.now());
     }
 
     boolean isWithdrawing() {
@@ -249,7 +249,7 @@ public final class PrimaryPermits {
                 && hasAnsweredRecently(node)
                 && isDecidedFor(said.guarded())
                 && cluster.lease().permits()) {
-            MonotonicTime ends = endOfPermitFrom(known.at());
+            MonotonicTime ends = cluster.lease().endOfPermitFrom(known.at());
             rest = known.at().isBefore(ends) ? ends.since(known.at()) : Duration.ZERO;
             // A node that misses a shorter permit keeps the longer one.
             MonotonicTime until = known.until().laterOf(ends);
@@ -268,15 +268,6 @@ public final class PrimaryPermits {
                         endingOf(node.databases()),
                         orderly,
                         resuming));
-    }
-
-    /// A pause lengthens the lease, but not the permit of another node. A failover would have to wait minutes for that permit, and
-    /// a leader that is elected after the pause would not know of it.
-    private MonotonicTime endOfPermitFrom(MonotonicTime answered) {
-        Lease lease = cluster.lease();
-        return cluster.pause().paused()
-                ? lease.ends().earlierOf(answered.plus(lease.times().length()))
-                : lease.ends();
     }
 
     /// Records a permit for these backends.
