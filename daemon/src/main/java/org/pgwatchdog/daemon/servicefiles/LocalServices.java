@@ -170,7 +170,9 @@ public final class LocalServices {
         return pending.pool().isEmpty()
                 ? defects.missingRules(texts.pool())
                         .or(() -> defects.missingTls(texts.pool()))
-                        .map(defect -> defect + "; see its log, correct the file, and restart it")
+                        .map(defect ->
+                                defect
+                                        + "; correct the file that its log names, and restart Pgpool-II")
                 : defects.afterRestart(texts.pool());
     }
 

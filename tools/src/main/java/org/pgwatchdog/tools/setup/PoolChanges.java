@@ -101,7 +101,7 @@ final class PoolChanges {
             notes.add(
                     "when all hosts are migrated, run this command again on each. It then turns "
                             + onError
-                            + " off, with which one reset connection causes a failover without a vote");
+                            + " off, so that one reset connection cannot cause a failover without a vote");
         } else if (isOn) {
             edit.set(onError, "off");
         }
