@@ -76,7 +76,7 @@ record PoolReadiness(
 
     ClientAccess access() throws IOException {
         return ClientAccess.read(
-                isOn("ssl") && defects.missingTls(conf).isEmpty(),
+                conf.isOn("ssl", false) && defects.missingTls(conf).isEmpty(),
                 accessRules(),
                 settings.bridge().passwordFile(),
                 options.keyFile());
@@ -94,8 +94,8 @@ record PoolReadiness(
         return new ServerReadiness.Clients(
                 DerivedLogins.checkUsers(settings.bridge()),
                 addresses,
-                isOn("ssl"),
-                isOn("ssl") && verifies);
+                conf.isOn("ssl", false),
+                conf.isOn("ssl", false) && verifies);
     }
 
     List<HostFinding> check(ClusterView view) {
@@ -134,7 +134,7 @@ record PoolReadiness(
                                 .map(cause ->
                                         FindingKind.WOULD_NOT_RESTART.onHost(
                                                 cause,
-                                                "see its log, correct the certificate or the key, and restart it")))
+                                                "see the log of Pgpool-II, correct the certificate or the key, and restart Pgpool-II")))
                 .or(() ->
                         defects.afterRestart(conf)
                                 .map(cause ->
@@ -254,17 +254,13 @@ record PoolReadiness(
 
     private Optional<Path> tlsFile(String key) {
         return conf.value(key)
-                .filter(name -> isOn("ssl") && !name.isEmpty())
+                .filter(name -> conf.isOn("ssl", false) && !name.isEmpty())
                 .map(conf.directory()::resolve);
     }
 
     private Optional<Path> accessRules() {
         return Optional.of(conf.directory().resolve("pool_hba.conf"))
-                .filter(_ -> isOn("enable_pool_hba"));
-    }
-
-    private boolean isOn(String key) {
-        return conf.value(key).filter(value -> !PgpoolConf.isOff(value)).isPresent();
+                .filter(_ -> conf.isOn("enable_pool_hba", false));
     }
 
     private String name() {

@@ -59,7 +59,7 @@ public final class PoolFileErrors {
     }
 
     private Optional<String> ofRules(PgpoolConf conf) {
-        if (!isOn(conf, "enable_pool_hba", false) || !seesSameFiles()) {
+        if (!conf.isOn("enable_pool_hba", false) || !seesSameFiles()) {
             return Optional.empty();
         }
         Path file = rulesFile(conf);
@@ -100,19 +100,15 @@ public final class PoolFileErrors {
                                 + directory
                                 + " (memqcache_oiddir); create it for the user of Pgpool-II")
                 .filter(_ ->
-                        isOn(conf, "memory_cache_enabled", false)
-                                && isOn(conf, "memqcache_auto_cache_invalidation", true)
+                        conf.isOn("memory_cache_enabled", false)
+                                && conf.isOn("memqcache_auto_cache_invalidation", true)
                                 && !(Files.isDirectory(existing) && Files.isWritable(existing))
                                 && seesSameFiles());
     }
 
     /// Without a certificate, `ssl` affects only the connections to PostgreSQL.
     private static boolean hasCertificate(PgpoolConf conf) {
-        return isOn(conf, "ssl", false) && !conf.value("ssl_cert").orElse("").isEmpty();
-    }
-
-    private static boolean isOn(PgpoolConf conf, String name, boolean byDefault) {
-        return conf.value(name).map(value -> !PgpoolConf.isOff(value)).orElse(byDefault);
+        return conf.isOn("ssl", false) && !conf.value("ssl_cert").orElse("").isEmpty();
     }
 
     private boolean isUnchangedSinceStart(Path file) {

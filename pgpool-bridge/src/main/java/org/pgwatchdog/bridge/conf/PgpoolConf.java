@@ -108,6 +108,11 @@ public final class PgpoolConf {
                 .orElse(name);
     }
 
+    /// Whether this parameter is set to a value other than off, or is not set and on by default.
+    public boolean isOn(String name, boolean byDefault) {
+        return value(name).map(value -> !isOff(value)).orElse(byDefault);
+    }
+
     /// Whether pgpool reads this value as off.
     public static boolean isOff(String value) {
         return ValueText.flag(value).equals(Optional.of(false));

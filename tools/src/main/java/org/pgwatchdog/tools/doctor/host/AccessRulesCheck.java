@@ -29,7 +29,7 @@ record AccessRulesCheck(NodeSubject subject) {
 
     List<CheckFinding> look() {
         PgpoolConf conf = PgpoolConf.read(subject.files());
-        if (conf.value("enable_pool_hba").filter(value -> !PgpoolConf.isOff(value)).isEmpty()) {
+        if (!conf.isOn("enable_pool_hba", false)) {
             return skipped("enable_pool_hba is off").alone();
         }
         Path file = conf.directory().resolve("pool_hba.conf");
