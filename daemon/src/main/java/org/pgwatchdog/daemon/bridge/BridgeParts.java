@@ -33,7 +33,6 @@ import org.pgwatchdog.vip.SystemCalls;
 
 /// Creates the parts of the bridge from the settings.
 final class BridgeParts {
-    private static final String STATUS_FILE = "pgpool_status";
     private static final String SESSION_NAME = "pgwatchdog_pool_check";
 
     /// The interval after which a vote for a failover is repeated if this node has no health check of its own.
@@ -125,8 +124,7 @@ final class BridgeParts {
     }
 
     private PoolTraces traces() {
-        return new PoolTraces(
-                all.local().pidFile(), all.local().workDirectory().resolve(STATUS_FILE));
+        return PoolTraces.of(all.local());
     }
 
     /// Only with `primary_fencing`: its operator has chosen that this daemon suspends processes.

@@ -172,10 +172,7 @@ final class MemberFiles {
     /// A reload ends no session. A Pgpool-II that is not running reads its file when it starts.
     private void reloadPool(int highest) {
         WatchdogSettings current = settings.get();
-        var traces =
-                new PoolTraces(
-                        current.local().pidFile(),
-                        current.local().workDirectory().resolve("pgpool_status"));
+        var traces = PoolTraces.of(current.local());
         PcpClient client = LifecheckWiring.pcpOf(current.bridge(), options.pcpPassfile(), POOL_MAX);
         if (!(client.nodeCount() instanceof PcpOutcome.Done<Integer>(Integer count)
                 && count > highest)) {

@@ -13,11 +13,7 @@ public record FullPool(WatchdogSettings settings) implements BooleanSupplier {
 
     @Override
     public boolean getAsBoolean() {
-        List<Boolean> occupancy =
-                new PoolTraces(
-                                settings.local().pidFile(),
-                                settings.local().workDirectory().resolve("pgpool_status"))
-                        .occupancy();
+        List<Boolean> occupancy = PoolTraces.of(settings.local()).occupancy();
         return !occupancy.isEmpty() && !PoolDefects.isMostlyIdle(occupancy, 0) && reachesABackend();
     }
 

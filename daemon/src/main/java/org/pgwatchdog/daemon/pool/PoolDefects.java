@@ -23,10 +23,7 @@ public final class PoolDefects {
     /// @param files the configuration files, which are read now
     public PoolDefects(WatchdogSettings settings, List<Path> files) {
         this.probe = new LocalPgpoolProbe(LifecheckWiring.localOf(settings));
-        this.traces =
-                new PoolTraces(
-                        settings.local().pidFile(),
-                        settings.local().workDirectory().resolve("pgpool_status"));
+        this.traces = PoolTraces.of(settings.local());
         this.reserved =
                 PgpoolConf.read(files)
                         .value("reserved_connections")

@@ -76,8 +76,7 @@ public record ServiceHost(
     }
 
     PoolTraces traces() {
-        WatchdogSettings.Local local = settings.get().local();
-        return new PoolTraces(local.pidFile(), local.workDirectory().resolve("pgpool_status"));
+        return PoolTraces.of(settings.get().local());
     }
 
     LocalPgpoolProbe probe() {

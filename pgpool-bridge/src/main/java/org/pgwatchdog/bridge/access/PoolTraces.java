@@ -14,6 +14,7 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.pgwatchdog.bridge.conf.WatchdogSettings;
 import org.pgwatchdog.command.PidFiles;
 import org.pgwatchdog.command.files.DurableFiles;
 import org.pgwatchdog.command.files.FileMetadata;
@@ -37,6 +38,11 @@ public record PoolTraces(Path pidFile, Path statusFile) {
 
     /// Pgpool and this daemon may start one after the other with their host.
     private static final Duration LONG = Duration.ofMinutes(1);
+
+    /// The traces of the Pgpool-II on this host.
+    public static PoolTraces of(WatchdogSettings.Local local) {
+        return new PoolTraces(local.pidFile(), local.workDirectory().resolve("pgpool_status"));
+    }
 
     private static final Pattern STATUS =
             Pattern.compile("up|down|unused", Pattern.CASE_INSENSITIVE);
