@@ -115,7 +115,7 @@ final class MemberExchange {
         Members own = members();
         List<Task<Boolean>> questions =
                 ForcedFields.of(databases.records().known()).expelledFrom(own).stream()
-                        .map(host -> Task.start("members-exchange", () -> askExpelled(host, own)))
+                        .map(host -> Task.run("members-exchange", () -> askExpelled(host, own)))
                         .toList();
         var time = new TimeLimit(ANSWER);
         questions.forEach(question -> {
@@ -123,13 +123,11 @@ final class MemberExchange {
         });
     }
 
-    /// Returns whether that host has answered.
-    private boolean askExpelled(Member host, Members own) {
+    private void askExpelled(Member host, Members own) {
         try {
             compareWithExpelled(host, own, node.membersOf(host));
-            return true;
         } catch (IOException _) {
-            return false;
+            // That host is probably still lost, and is asked again in the next exchange.
         }
     }
 

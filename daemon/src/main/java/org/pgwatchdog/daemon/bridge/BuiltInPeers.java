@@ -1,17 +1,15 @@
 package org.pgwatchdog.daemon.bridge;
 
-import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.pgwatchdog.bridge.conf.WatchdogSettings;
-import org.pgwatchdog.command.time.Waits;
 import org.pgwatchdog.core.model.ClusterSnapshot;
 import org.pgwatchdog.core.model.NodeAddress;
 import org.pgwatchdog.core.model.NodeId;
 import org.pgwatchdog.core.model.NodeSnapshot;
+import org.pgwatchdog.daemon.loop.CoreAnswers;
 import org.pgwatchdog.daemon.peer.KnownPeers;
 
 /// Tells whether a built-in watchdog may run `failover_command` for the same failure as this leader, before or after it. A node that
@@ -19,8 +17,6 @@ import org.pgwatchdog.daemon.peer.KnownPeers;
 ///
 /// @param migrated the peers that ran pgwatchdog when an earlier process of this node last saw them
 record BuiltInPeers(Supplier<CompletableFuture<ClusterSnapshot>> snapshot, Set<NodeId> migrated) {
-    private static final Duration SNAPSHOT_MAX = Duration.ofSeconds(2);
-
     /// Reads a file. The protocol of Pgpool-II 3.3 and 3.4 does not tell what a peer runs.
     static BuiltInPeers of(
             WatchdogSettings settings, Supplier<CompletableFuture<ClusterSnapshot>> snapshot) {
@@ -45,13 +41,9 @@ record BuiltInPeers(Supplier<CompletableFuture<ClusterSnapshot>> snapshot, Set<N
 
     /// True unless every node is known to run pgwatchdog. Blocks, with a limit.
     boolean mayExist() {
-        try {
-            return Waits.answer(snapshot.get(), SNAPSHOT_MAX)
-                    .map(cluster -> cluster.nodes().stream().anyMatch(this::mayBeBuiltIn))
-                    .orElse(true);
-        } catch (ExecutionException _) {
-            return true;
-        }
+        return CoreAnswers.await(snapshot.get())
+                .map(cluster -> cluster.nodes().stream().anyMatch(this::mayBeBuiltIn))
+                .orElse(true);
     }
 
     private boolean mayBeBuiltIn(NodeSnapshot node) {

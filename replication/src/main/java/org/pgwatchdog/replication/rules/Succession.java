@@ -745,8 +745,11 @@ public final class Succession {
 
     /// The servers that do not respond and may have been the last primary.
     private Stream<Report> silentCandidates(List<Report> all) {
+        if (includesLastPrimary(all)) {
+            return Stream.empty();
+        }
         return all.stream()
-                .filter(one -> one.is(State.UNKNOWN) && !includesLastPrimary(all))
+                .filter(one -> one.is(State.UNKNOWN))
                 .filter(one -> !record.isInUse() || one.backend() == record.primary());
     }
 
