@@ -376,12 +376,16 @@ public final class LocalServer implements ServerControl {
     /// Whether its startup process has been waiting for longer than this for a `restore_command` that delivers no data.
     @Override
     public boolean waitsForArchive(Duration limit) throws IOException {
+        Optional<ProcessHandle> command =
+                data.backgroundProcess("startup")
+                        .flatMap(it -> StartupProcess.commandOlderThan(it, limit))
+                        .filter(it -> data.isStillStandby() || StartupProcess.restoresHistory(it));
+        if (command.isEmpty()) {
+            return false;
+        }
         Path target = data.path().resolve("pg_wal", "RECOVERYXLOG");
         Instant written = Instant.ofEpochMilli(target.toFile().lastModified());
-        return Duration.between(written, Instant.now()).abs().compareTo(limit) > 0
-                && data.backgroundProcess("startup")
-                        .filter(it -> StartupProcess.waitsForCommand(it, limit))
-                        .isPresent();
+        return Duration.between(written, Instant.now()).abs().compareTo(limit) > 0;
     }
 
     /// Whether its replay waits for a query, by the title of its startup process.

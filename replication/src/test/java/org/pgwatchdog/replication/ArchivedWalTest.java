@@ -12,6 +12,7 @@ import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.pgwatchdog.database.ConfigurationFiles;
 import org.pgwatchdog.database.Upstream;
+import org.pgwatchdog.replication.rules.Report;
 
 /// The archive delivers a segment that is shorter than a standby's own, or that continues beyond the switch point.
 @Execution(ExecutionMode.CONCURRENT)
@@ -87,6 +88,31 @@ final class ArchivedWalTest {
 
             trio.awaitFollowing(2);
             assertThat(faults.serverLogs()).doesNotContain("could not restore file");
+        }
+    }
+
+    /// PostgreSQL fetches the history file of the previous timeline after it has removed `standby.signal`.
+    @Test
+    @Tag("night")
+    void anArchiveThatHangsAtTheEndOfAPromotionDoesNotPreventIt() throws Exception {
+        try (Faults faults =
+                Faults.inSynchronousCluster(
+                        "restore_command = 'test %f != 00000001.history || sleep 600; cp ../archive/%f %p'")) {
+            Trio trio = faults.trio();
+            faults.lose(0);
+
+            trio.failOver(1);
+
+            trio.until(
+                    "a primary",
+                    () ->
+                            trio.report(1).is(Report.State.PRIMARY)
+                                    || trio.report(2).is(Report.State.PRIMARY));
+            trio.primary = trio.report(1).is(Report.State.PRIMARY) ? 1 : 2;
+            int standby = 3 - trio.primary;
+            trio.awaitFollowing(standby);
+            trio.sql(trio.primary, "INSERT INTO written VALUES (2)");
+            trio.until(Trio.ROWS, () -> trio.rows(standby).equals("1,2"));
         }
     }
 

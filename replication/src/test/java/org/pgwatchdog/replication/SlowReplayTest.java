@@ -94,6 +94,26 @@ class SlowReplayTest {
         }
     }
 
+    /// Both commands run after PostgreSQL has removed `standby.signal`. A restart would not help against the second one.
+    @Test
+    void atTheEndOfAPromotionOnlyRestoreCommandCountsAsHanging() throws Exception {
+        try (Trio trio =
+                new Trio(
+                        "restore_command = 'until test %f != 00000001.history -o -e go; do sleep 0.1; done; false %p'",
+                        "recovery_end_command = 'touch ending; until test -e end; do sleep 0.1; done'")) {
+            trio.stop(1, "fast");
+            trio.sh("touch d1/standby.signal; pg_ctl -D d1 -l log1 start; pg_ctl -D d1 -W promote");
+            LocalServer server = trio.server(1);
+
+            trio.until("the promotion", () -> !server.data().isStillStandby());
+            trio.until("a command that hangs", () -> server.waitsForArchive(Duration.ZERO));
+            trio.sh("touch d1/go");
+            trio.until("the last command", () -> Files.exists(trio.data(1).resolve("ending")));
+            assertThat(server.waitsForArchive(Duration.ZERO)).isFalse();
+            trio.sh("touch d1/end");
+        }
+    }
+
     @Test
     void statusDoesNotTakeAnOlderReportForLag() throws Exception {
         try (Trio trio =

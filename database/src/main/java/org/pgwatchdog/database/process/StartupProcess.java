@@ -2,6 +2,7 @@ package org.pgwatchdog.database.process;
 
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Optional;
 import org.pgwatchdog.command.progress.ChildProcesses;
 import org.pgwatchdog.command.progress.ProcessStart;
 
@@ -9,13 +10,19 @@ import org.pgwatchdog.command.progress.ProcessStart;
 public final class StartupProcess {
     private StartupProcess() {}
 
-    /// Whether it has been waiting for one `restore_command` for longer than this. It can neither stream nor promote meanwhile,
-    /// and killing the command would shut the server down.
-    public static boolean waitsForCommand(ProcessHandle startup, Duration limit) {
+    /// The command for which it has been waiting for longer than this. It can neither stream nor promote meanwhile, and killing
+    /// the command would shut the server down.
+    public static Optional<ProcessHandle> commandOlderThan(ProcessHandle startup, Duration limit) {
         Instant threshold = Instant.now().minus(limit);
         return ChildProcesses.of(startup)
-                .flatMap(command -> ProcessStart.of(command).stream())
-                .anyMatch(start -> start.isBefore(threshold));
+                .filter(command -> ProcessStart.of(command).filter(threshold::isAfter).isPresent())
+                .findAny();
+    }
+
+    /// Whether this command fetches a history file. A promotion does that once more after it has removed `standby.signal`, and then
+    /// runs `recovery_end_command`.
+    public static boolean restoresHistory(ProcessHandle command) {
+        return WalReceivers.titleOf(command).contains("RECOVERYHISTORY");
     }
 
     /// Whether its title says that it waits for a conflicting query.

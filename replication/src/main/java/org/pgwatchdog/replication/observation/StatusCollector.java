@@ -101,7 +101,11 @@ public record StatusCollector(ServerSession session, Optional<ServerControl> loc
         } else if (DiskPosition.isIdleStandby(report)) {
             report = new DiskPosition(server).ofIdleStandby(report);
         }
-        return state == Report.State.STARTING ? withLocalCauses(report, server) : report;
+        // A promotion removes standby.signal before the recovery has ended.
+        boolean mayRecover =
+                state == Report.State.STARTING
+                        || (state == Report.State.UNKNOWN && !report.is(Report.State.PRIMARY));
+        return mayRecover ? withLocalCauses(report, server) : report;
     }
 
     /// Adds the causes of a stopped replay that SQL does not show.
