@@ -10,6 +10,7 @@ import org.pgwatchdog.command.time.Waits;
 import org.pgwatchdog.database.Upstream;
 import org.pgwatchdog.database.WalPosition;
 import org.pgwatchdog.replication.order.Request;
+import org.pgwatchdog.replication.report.ReplayTime;
 import org.pgwatchdog.replication.report.WalEnd;
 import org.pgwatchdog.replication.rules.ClusterView;
 import org.pgwatchdog.replication.rules.Details.Flag;
@@ -170,7 +171,8 @@ final class StandbyActions {
         boolean needsArchive =
                 (own.is(Report.State.STANDBY) || own.is(Report.State.STARTING))
                         && !own.has(Flag.ISOLATED)
-                        && basis.history().isGoneFor(WalEnd.replayable(own));
+                        && (basis.history().isGoneFor(WalEnd.replayable(own))
+                                || ReplayTime.waitsBefore(own, basis.history().oldest()));
         if (!(own.answers() || needsArchive) || database.local().isEmpty()) {
             return;
         }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -385,6 +386,41 @@ class RewindTest {
 
             trio.awaitFollowing(0);
             assertThat(trio.sql(0, "SELECT count(*) FROM other")).as(Trio.ROWS).isEqualTo("0");
+            trio.until(Trio.ROWS, () -> trio.rows(0).equals("1,3"));
+        }
+    }
+
+    /// Its `pg_wal` has the newest WAL, so its position does not show that it needs the archive.
+    @Test
+    @Tag("night")
+    void rewoundServerGetsItsArchiveBackAfterAHang() throws Exception {
+        try (Trio trio =
+                new Trio(
+                                "restore_command = 'test ! -e ../hang-%f || sleep 600; cp ../archive/%f %p'")
+                        .form()) {
+            assumeTrue(
+                    trio.report(1).server().version() >= 14,
+                    "needs a restore_command that a reload changes");
+            trio.paused = true;
+            trio.sql(0, "CHECKPOINT; INSERT INTO written VALUES (1)");
+            cutOffWith(trio, "1", 1, 2);
+            trio.sql(0, "INSERT INTO written VALUES (2)");
+            trio.stop(0, "immediate");
+            promote(trio, 1);
+            String first = trio.sql(1, "SELECT pg_walfile_name(pg_switch_wal())");
+            trio.sql(1, "INSERT INTO written VALUES (3)");
+            String second = trio.sql(1, "SELECT pg_walfile_name(pg_switch_wal())");
+            trio.sh("mkdir archive; cd d1/pg_wal; mv %s %s ../../archive".formatted(first, second));
+            trio.sql(1, "CHECKPOINT");
+            trio.sh("rm -f d1/pg_wal/00000001????????????????");
+            rewind(trio, 0);
+            trio.sh("touch hang-%s; pg_ctl -D d0 -W -l log0 start".formatted(second));
+            trio.paused = false;
+
+            trio.until("the restart", trio.server(0)::isArchiveSuspended);
+            trio.sh("rm hang-" + second);
+
+            trio.awaitFollowing(0);
             trio.until(Trio.ROWS, () -> trio.rows(0).equals("1,3"));
         }
     }

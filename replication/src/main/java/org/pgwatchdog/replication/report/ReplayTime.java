@@ -16,6 +16,9 @@ public final class ReplayTime {
     /// The rate of a standby that has shown neither a higher nor a lower one, in bytes per second.
     static final long ASSUMED_RATE = 16 << 20;
 
+    /// A start that has made no progress for this many milliseconds is waiting for WAL.
+    private static final long WAITING_MILLIS = 10_000;
+
     private ReplayTime() {}
 
     /// Returns the time in which a standby replays the WAL that it has received.
@@ -72,6 +75,16 @@ public final class ReplayTime {
                 && !after.isDelayedStandby()
                 && (after.position().offset() > before.position().offset()
                         || after.server().replayed() > before.server().replayed());
+    }
+
+    /// Whether the start of a server is waiting for WAL before this LSN. After a rewind, its position does not show that, because
+    /// `pg_rewind` copies the primary's newest WAL.
+    public static boolean waitsBefore(Report server, long lsn) {
+        Replay replay = replayOf(server);
+        return server.is(Report.State.STARTING)
+                && replay.idleMillis() >= WAITING_MILLIS
+                && replay.replayed() > 0
+                && replay.replayed() < lsn;
     }
 
     private static boolean hasStalled(Replay replay) {

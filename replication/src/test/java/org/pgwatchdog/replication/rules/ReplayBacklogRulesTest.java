@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
+import org.pgwatchdog.replication.report.ReplayTime;
 import org.pgwatchdog.replication.rules.Report.State;
 import org.pgwatchdog.replication.rules.Succession.Step;
 
@@ -58,6 +59,17 @@ final class ReplayBacklogRulesTest {
                 VIEW,
                 List.of(PRIMARY, first, second),
                 RECORD);
+    }
+
+    @Test
+    void aStartWaitsForOlderWalOnlyIfItsReplayStandsStillThere() {
+        Report rewound = down(1, State.STARTING, 2, END);
+        long oldest = END - 16 * MB;
+
+        assertThat(ReplayTime.waitsBefore(replaying(32 * MB, MB, 10, rewound), oldest)).isTrue();
+        assertThat(ReplayTime.waitsBefore(replaying(32 * MB, MB, 1, rewound), oldest)).isFalse();
+        assertThat(ReplayTime.waitsBefore(replaying(16 * MB, MB, 10, rewound), oldest)).isFalse();
+        assertThat(ReplayTime.waitsBefore(replaying(END, MB, 10, rewound), oldest)).isFalse();
     }
 
     @Test
