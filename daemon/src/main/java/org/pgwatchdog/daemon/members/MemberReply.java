@@ -28,7 +28,7 @@ public record MemberReply(
     public static final String CLUSTER_WIDE = "cluster-wide";
 
     /// The key in `parameters` of the system identifier in the cluster record. Release 0.3.0 does not send it.
-    static final String SYSTEM_ID = "system-id";
+    public static final String SYSTEM_ID = "system-id";
 
     public static final Codec<MemberReply> CODEC = OrderJson.codec(MemberReply.class);
 

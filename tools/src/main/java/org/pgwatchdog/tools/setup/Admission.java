@@ -12,6 +12,7 @@ import org.pgwatchdog.bridge.conf.SynchronousSetting;
 import org.pgwatchdog.bridge.conf.WatchdogSettings;
 import org.pgwatchdog.bridge.conf.WitnessSettings;
 import org.pgwatchdog.daemon.members.MemberLines;
+import org.pgwatchdog.daemon.members.MemberReply;
 import org.pgwatchdog.daemon.members.MembersFile;
 import org.pgwatchdog.daemon.votes.VoteStore;
 import org.pgwatchdog.daemon.votes.VoteText;
@@ -58,6 +59,19 @@ record Admission(Members members, Member own, Map<String, String> parameters) {
         }
         written.remove(WitnessSettings.KEY);
         return new InheritedParameters(inherited.values(), written, inherited.shared());
+    }
+
+    /// Whether a server with this system identifier may be that of a host which was declared lost. It can have commits that exist
+    /// nowhere else, so it must not be rewound.
+    boolean mayHaveLostCommits(String systemId) {
+        return !members.recoveries().isEmpty()
+                && systemId.equals(parameters.get(MemberReply.SYSTEM_ID));
+    }
+
+    /// Whether a server with this system identifier is known to be no copy of the cluster's database.
+    boolean isOtherDatabase(String systemId) {
+        String own = parameters.getOrDefault(MemberReply.SYSTEM_ID, "");
+        return !own.isEmpty() && !own.equals(systemId);
     }
 
     /// The host of a voter other than this one.

@@ -36,6 +36,7 @@ final class PostgresChanges {
     private final ReplicationRequest request;
     private final ReplicationPlan plan;
     private final RolePasswords passwords;
+    private final Optional<Admission> admission;
     private final SetupReport report = new SetupReport();
     private final List<FileChange> files = new ArrayList<>();
     private final List<SetupPlan.Action> actions = new ArrayList<>();
@@ -49,8 +50,10 @@ final class PostgresChanges {
             SetupRequest request,
             Configuration conf,
             RoleLines roles,
-            PoolAccess access)
+            PoolAccess access,
+            Optional<Admission> admission)
             throws SetupRefusal, IOException {
+        this.admission = admission;
         this.request = request.replication();
         this.plan = ReplicationWiring.planOf(settings, UserFiles.keyFile());
         this.clients =
@@ -278,9 +281,11 @@ final class PostgresChanges {
             throws IOException, SetupRefusal {
         Prerequisites needs = new Prerequisites(plan, backend, server);
         boolean isStandby = needs.isStandby();
+        boolean wasLost =
+                admission.isPresent() && admission.get().mayHaveLostCommits(systemIdOf(server));
         // With the role it belongs to the cluster already, and may be its primary by now.
-        boolean copied = isToBeCopied(backend) && !isStandby && !needs.hasRole();
-        if (copied && !needs.isUnused()) {
+        boolean copied = isToBeCopied(backend) && (wasLost || (!isStandby && !needs.hasRole()));
+        if (copied && !wasLost && !needs.isUnused()) {
             throw inUse(name, request.primary().orElseThrow());
         }
         if (!copied) {
@@ -295,7 +300,7 @@ final class PostgresChanges {
         }
         report.addAll(clients.addTo(lacks, needs, backend, server));
         CopiedConfiguration adopted =
-                copied && request.copiesConfiguration()
+                copied && !wasLost && request.copiesConfiguration()
                         ? CopiedConfiguration.fromPrimary(login, backend, server)
                         : CopiedConfiguration.NONE;
         lacks.removeIf(adopted::replaces);
@@ -310,7 +315,8 @@ final class PostgresChanges {
         report.addAll(adopted.report());
         if (copied) {
             report.add(
-                    "  The server holds no data, and will be replaced by a base backup of "
+                    (wasLost ? "  The server" : "  The server holds no data, and")
+                            + " will be replaced by a base backup of "
                             + request.primary().orElseThrow()
                             + ". Its old files will be kept.");
         }
@@ -372,7 +378,7 @@ final class PostgresChanges {
     }
 
     /// Refuses a joining host whose server has data. Does not contact the cluster.
-    static void requireReplaceable(WatchdogSettings settings, String primary)
+    static void requireReplaceable(WatchdogSettings settings, Admission expected)
             throws SetupRefusal, IOException {
         ReplicationPlan plan = ReplicationWiring.planOf(settings, UserFiles.keyFile());
         for (Map.Entry<Integer, LocalServer> one :
@@ -384,15 +390,21 @@ final class PostgresChanges {
                             () ->
                                     !server.data().isEmpty()
                                             && hasOwnData(
-                                                    new Prerequisites(plan, one.getKey(), server)));
+                                                    new Prerequisites(plan, one.getKey(), server),
+                                                    expected.isOtherDatabase(systemIdOf(server))));
             if (isInUse) {
-                throw inUse("PostgreSQL in " + server.data().path(), primary);
+                throw inUse("PostgreSQL in " + server.data().path(), expected.otherHost());
             }
         }
     }
 
-    private static boolean hasOwnData(Prerequisites needs) throws IOException {
-        return !needs.isStandby() && !needs.hasRole() && !needs.isUnused();
+    private static boolean hasOwnData(Prerequisites needs, boolean isOtherDatabase)
+            throws IOException {
+        return (isOtherDatabase || (!needs.isStandby() && !needs.hasRole())) && !needs.isUnused();
+    }
+
+    private static String systemIdOf(LocalServer server) throws IOException {
+        return server.data().control().systemId();
     }
 
     private void noteKeptRole(int backend, boolean isStandby) throws SetupRefusal {

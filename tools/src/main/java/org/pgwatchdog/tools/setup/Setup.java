@@ -365,7 +365,7 @@ public final class Setup {
                         inherited);
         standby.admission = Optional.of(expected);
         WatchdogSettings settings = standby.planFiles(false).result().settings();
-        PostgresChanges.requireReplaceable(settings, expected.otherHost());
+        PostgresChanges.requireReplaceable(settings, expected);
         return new Draft(
                 preview.plan(),
                 Optional.of(
@@ -516,7 +516,8 @@ public final class Setup {
     private Draft finish(PlannedFiles planned) throws SetupRefusal, IOException {
         SettingsResult.Loaded result = planned.result();
         PostgresChanges postgres =
-                new PostgresChanges(result.settings(), request, conf, roles, planned.rules());
+                new PostgresChanges(
+                        result.settings(), request, conf, roles, planned.rules(), admission);
         shutdownUnit.ifPresent(unit -> report.add(unit.report()));
         report.addAll(postgres.report());
         aws.plan(result.settings());
