@@ -22,6 +22,7 @@ final class ReplicationLines {
     private final SetupRequest request;
     private final RoleLines roles;
     private final Set<Integer> backendPorts;
+    private final Optional<Admission> admission;
     private final Map<String, String> forPool = new LinkedHashMap<>();
     private final ClientDefaults clients;
 
@@ -30,7 +31,9 @@ final class ReplicationLines {
             Host host,
             SetupRequest request,
             RoleLines roles,
-            Set<Integer> backendPorts) {
+            Set<Integer> backendPorts,
+            Optional<Admission> admission) {
+        this.admission = admission;
         this.roles = roles;
         this.backendPorts = backendPorts;
         this.conf = conf;
@@ -54,13 +57,15 @@ final class ReplicationLines {
         return conf.text("bridge_mode").orElse(isNew() ? "managed" : "relay");
     }
 
-    /// Whether this run of `setup` creates the cluster.
+    /// Whether this run of `setup` creates the cluster on this host. The pgpool.conf of a joining host can list the backends of other
+    /// hosts, for example if it is a copy of a member's file.
     boolean isNew() {
+        String later = "backend_hostname" + (conf.storesMembers() ? conf.nodes().size() - 1 : 1);
         return request.replication().primary().isPresent()
-                && (conf.storesMembers()
-                                ? conf.text("backend_hostname" + (conf.nodes().size() - 1))
-                                : conf.text("backend_hostname1"))
-                        .isEmpty();
+                && (conf.text(later).isEmpty()
+                        || admission
+                                .filter(given -> !conf.isBackendOn(host, given.own().id()))
+                                .isPresent());
     }
 
     void addTo(OwnFile own, List<String> nodes, List<String> notes)

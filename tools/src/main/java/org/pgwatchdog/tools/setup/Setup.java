@@ -195,7 +195,7 @@ public final class Setup {
         lines.commands();
         new WitnessLines(conf, request, notes).addTo(own);
         ReplicationLines replication =
-                new ReplicationLines(conf, host, request, roles, backendPorts());
+                new ReplicationLines(conf, host, request, roles, backendPorts(), admission);
         replication.addTo(own, nodes, notes);
         if (replication.isNew()) {
             requireTls(own);

@@ -3,6 +3,7 @@ package org.pgwatchdog.tools.setup;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.net.InetAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -30,6 +31,8 @@ final class JoiningHostTest {
                             new Member(0, "127.0.0.2", 5432, "backend0", Member.Stage.ACTIVE),
                             new Member(1, "127.0.0.3", 5432, "backend1", Member.Stage.ACTIVE)));
     private static final Members FORCED = TWO.forcedTo(List.of(0, 1), "0123456789abcdef00", 1);
+    private static final String BACKENDS =
+            "backend_hostname0 = '127.0.0.2'\nbackend_hostname1 = '127.0.0.3'\n";
     private static final SetupRequest REQUEST =
             new SetupRequest(
                     Path.of("/"),
@@ -58,6 +61,14 @@ final class JoiningHostTest {
                     MethodRequest.NONE);
 
     @TempDir Path directory;
+
+    /// Without its own backend, the node would not manage its server, and would never finish joining.
+    @Test
+    void theBackendsAreWrittenUnlessTheFilesListThatOfThisHost() throws Exception {
+        assertThat(writesBackends(BACKENDS)).isTrue();
+        assertThat(writesBackends(BACKENDS + "backend_hostname2 = '127.0.0.4'\n")).isTrue();
+        assertThat(writesBackends(BACKENDS + "backend_hostname2 = '127.0.0.1'\n")).isFalse();
+    }
 
     @Test
     void theClustersDatabaseIsSetAsideOnlyAfterAForcedQuorum() throws Exception {
@@ -103,6 +114,26 @@ final class JoiningHostTest {
         Members members = before.adding("127.0.0.1", 5432, "backend2", Member.FIRST_SITE);
         return new Admission(
                 members, members.all().getLast(), Map.of(MemberReply.SYSTEM_ID, systemId));
+    }
+
+    private boolean writesBackends(String poolLines) throws Exception {
+        Files.writeString(directory.resolve("pgpool.conf"), poolLines);
+        Configuration conf = configuration();
+        var network = new Host.Network("lo", InetAddress.ofLiteral("127.0.0.1"), 8);
+        var host =
+                new Host(
+                        "pg3",
+                        List.of(),
+                        List.of(),
+                        List.of(),
+                        List.of(network),
+                        "pgwatchdog",
+                        true,
+                        false,
+                        false);
+        return new ReplicationLines(
+                        conf, host, REQUEST, roles(conf), Set.of(), Optional.of(admission(TWO, "")))
+                .isNew();
     }
 
     private List<String> changes(PostgresServer server, Admission admission) throws Exception {
