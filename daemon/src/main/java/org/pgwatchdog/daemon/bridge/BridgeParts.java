@@ -136,10 +136,9 @@ final class BridgeParts {
 
     PoolAccess pool(ClientHold hold) {
         PoolTraces traces = traces();
-        boolean byStatistics = bridge.clusteringMode() != ClusteringMode.LOGICAL_REPLICATION;
         var sessions = new PoolSessions(traces, endpoints, new KernelReset());
         return pcp().map(client ->
-                        new PcpPool(client, traces, sessions, entrance(), byStatistics)
+                        new PcpPool(client, traces, sessions, entrance())
                                 .holding(hold)
                                 .withLoginFiles(
                                         List.of(

@@ -20,10 +20,10 @@ import org.pgwatchdog.wire.pcp.PcpNode;
 
 /// Reads and changes the local pgpool over PCP.
 ///
-/// A status query asks for the health check's statistics. They show status and primary without making pgpool connect to
-/// its backends. A query for the nodes does make it connect, which takes ten seconds for each dead host. The nodes are
-/// queried only in logical replication mode, where the statistics do not name the primary, and up to 4.1, which has no
-/// statistics and does not connect for that query.
+/// A status query asks for the health check's statistics. They show the same status and roles as a query for the nodes, and
+/// only they tell a false alarm from an operator's order. A query for the nodes also makes pgpool connect to its backends, which
+/// takes ten seconds for each dead host. The nodes are queried only up to 4.1, which has no statistics and does not connect
+/// for that query. Neither query names a primary outside streaming replication.
 public final class PcpPool implements PoolAccess {
     /// Part of pgpool's answer about a backend that is detached already.
     private static final String ALREADY = "is not valid for failover";
@@ -32,7 +32,6 @@ public final class PcpPool implements PoolAccess {
     private final PoolTraces traces;
     private final PoolSessions sessions;
     private final Optional<PoolEntrance> entrance;
-    private final boolean statisticsNamePrimary;
     private Optional<StartupSearch> startup = Optional.empty();
     private ClientHold hold = ClientHold.none();
     private List<Path> loginFiles = List.of();
@@ -48,31 +47,31 @@ public final class PcpPool implements PoolAccess {
     /// The process that accepted the last status query, if there was only one backend.
     private volatile Optional<PoolProcess> pcpProcess = Optional.empty();
 
-    /// A pool that is not freed when it hangs or mixes up its backends.
-    ///
-    /// @param statisticsNamePrimary false in logical replication mode, whose primary they do not show
-    public PcpPool(PcpClient client, PoolTraces traces, boolean statisticsNamePrimary) {
-        this(
-                client,
-                traces,
-                new PoolSessions(traces, List.of(), (_, _) -> 0),
-                Optional.empty(),
-                statisticsNamePrimary);
+    /// @param entrance empty if the pool cannot mix up its backends
+    public PcpPool(
+            PcpClient client,
+            PoolTraces traces,
+            PoolSessions sessions,
+            Optional<PoolEntrance> entrance) {
+        this.client = client;
+        this.traces = traces;
+        this.sessions = sessions;
+        this.entrance = entrance;
     }
 
-    /// @param entrance empty if the pool cannot mix up its backends
-    /// @param statisticsNamePrimary false in logical replication mode, whose primary they do not show
+    /// Only for programs written against an earlier release: the last argument has no effect.
+    public PcpPool(PcpClient client, PoolTraces traces, boolean statisticsNamePrimary) {
+        this(client, traces, new PoolSessions(traces, List.of(), (_, _) -> 0), Optional.empty());
+    }
+
+    /// Only for programs written against an earlier release: the last argument has no effect.
     public PcpPool(
             PcpClient client,
             PoolTraces traces,
             PoolSessions sessions,
             Optional<PoolEntrance> entrance,
             boolean statisticsNamePrimary) {
-        this.client = client;
-        this.traces = traces;
-        this.sessions = sessions;
-        this.entrance = entrance;
-        this.statisticsNamePrimary = statisticsNamePrimary;
+        this(client, traces, sessions, entrance);
     }
 
     /// Has clients wait while the pool changes. Call it before the first use.
@@ -110,7 +109,7 @@ public final class PcpPool implements PoolAccess {
         }
         layout = now;
         PcpOutcome<List<PoolView.Backend>> outcome =
-                statisticsNamePrimary && now.hasHealthStatistics()
+                now.hasHealthStatistics()
                         ? patient.allHealthCheckStatistics().map(PcpPool::ofStatistics)
                         : patient.nodes().map(PcpPool::ofNodes);
         if (!(outcome instanceof PcpOutcome.Done<List<PoolView.Backend>>(var backends))) {

@@ -22,10 +22,15 @@ final class NativePgpool implements AutoCloseable {
     final Process process;
 
     NativePgpool(List<Integer> backends) throws IOException {
+        this(backends, "");
+    }
+
+    /// @param settings lines that override the configuration
+    NativePgpool(List<Integer> backends, String settings) throws IOException {
         Path conf = directory.resolve("pgpool.conf");
         Path users = directory.resolve("pcp.conf");
         Path hba = directory.resolve("pool_hba.conf");
-        Files.writeString(conf, configuration(backends));
+        Files.writeString(conf, configuration(backends) + settings);
         Files.writeString(users, "watch:" + PcpAuthentication.digest("pcppass") + "\n");
         Files.writeString(hba, "");
         Files.writeString(passfile, "127.0.0.1:" + pcpPort + ":watch:pcppass\n*:*:watch:pcppass\n");

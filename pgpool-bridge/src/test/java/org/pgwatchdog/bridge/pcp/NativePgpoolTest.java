@@ -8,12 +8,19 @@ import java.nio.file.Files;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.pgwatchdog.bridge.access.PcpPool;
+import org.pgwatchdog.bridge.access.PoolSessions;
+import org.pgwatchdog.bridge.access.PoolTraces;
+import org.pgwatchdog.bridge.pool.PoolAccess;
 import org.pgwatchdog.core.model.BackendState;
 import org.pgwatchdog.wire.pcp.PcpHealthStatistics;
 import org.pgwatchdog.wire.pcp.PcpNode;
@@ -67,6 +74,40 @@ class NativePgpoolTest {
                 .isEqualTo(
                         new PcpOutcome.Refused<PcpNode>(
                                 "informing node info failed", "invalid node ID : 9"));
+    }
+
+    /// Without the count of failed checks, the bridge takes the detachment of a running backend for an operator's order.
+    @ParameterizedTest
+    @ValueSource(strings = {"logical_replication", "raw", "native_replication"})
+    void theBridgeSeesAFalseAlarmOfTheHealthCheck(String mode) throws Exception {
+        String settings =
+                """
+                backend_clustering_mode = '%s'
+                health_check_period0 = 1
+                health_check_user0 = 'unknown'
+                health_check_database0 = 'postgres'
+                search_primary_node_timeout = 1
+                """
+                        .formatted(mode);
+        try (NativePgpool own = new NativePgpool(backends.ports, settings)) {
+            var traces =
+                    new PoolTraces(
+                            own.directory.resolve("pgpool.pid"),
+                            own.directory.resolve("pgpool_status"));
+            var sessions = new PoolSessions(traces, List.of(), (_, _) -> 0);
+            var pool = new PcpPool(own.client(), traces, sessions, Optional.empty());
+
+            var seen =
+                    (PoolAccess.Look.Seen)
+                            await().atMost(Duration.ofSeconds(30))
+                                    .until(
+                                            pool::look,
+                                            look ->
+                                                    look instanceof PoolAccess.Look.Seen(var view)
+                                                            && !view.isAttached(0));
+
+            assertThat(seen.view().backends().getFirst().failedChecks()).isPositive();
+        }
     }
 
     @Test
