@@ -63,6 +63,7 @@ final class DesiredChange {
     private Origin origin;
     private @Nullable FailoverRequest ifAlive;
     private boolean explained;
+    private boolean compared;
     private Step step = Step.DUE;
     private long token;
     private MonotonicTime due;
@@ -193,6 +194,15 @@ final class DesiredChange {
     /// Counts a backend that does not answer either; true if it was the last one asked.
     boolean otherIsSilent() {
         return --others == 0;
+    }
+
+    /// Whether another backend has answered this node since this one failed.
+    boolean isCompared() {
+        return compared;
+    }
+
+    void otherAnswered() {
+        compared = true;
     }
 
     void waiting(Step fresh, MonotonicTime until) {

@@ -76,7 +76,7 @@ final class DesiredChanges {
     DesiredChange probeFirst(FailoverRequest request, String reason, FailoverRequest ifAlive) {
         int backend = request.backendIds().getFirst();
         Optional<DesiredChange> same = find(DesiredChange.Aim.of(request), backend);
-        if (same.isPresent()) {
+        if (same.isPresent() && !endsIfBackendAnswers(same.get())) {
             same.get().strengthen(DesiredChange.Origin.POOL);
             return same.get();
         }
@@ -86,9 +86,15 @@ final class DesiredChanges {
         long token = state.freshToken();
         desired.asking(
                 DesiredChange.Step.PROBING, token, state.now().plus(EngineLimits.PROBE_PATIENCE));
-        desiredChanges.add(desired);
+        replace(same, desired);
         state.act(new BridgeAction.Probe(token, backend));
         return desired;
+    }
+
+    /// Whether this request would end although the backend, which the pool has now detached, may have missed writes.
+    private boolean endsIfBackendAnswers(DesiredChange desired) {
+        return desired.origin() == DesiredChange.Origin.HEALTH
+                && !mayBeGivenBack(desired.backend());
     }
 
     /// Answers the caller when the change ends.
@@ -147,7 +153,7 @@ final class DesiredChanges {
     // Progress of the changes.
 
     /// Reports a failed backend to the cluster only if another backend answers, because otherwise a failover has no
-    /// target. Two kinds are reported at once: a backend of a pgpool that replicates by itself, because it misses
+    /// target. Two kinds are reported at once: a backend that a replicating pgpool has detached, because it misses
     /// writes if only some pools leave it out; and a standby without PCP, because then nobody could give it back to
     /// the local pgpool, which has detached it already.
     private void ask(DesiredChange desired) {
@@ -165,7 +171,9 @@ final class DesiredChanges {
         if (failure && state.settings().primaryReplica() && returnable) {
             compare(desired);
         } else if (failure && isLastCopy(desired)) {
-            spare(desired);
+            spare(desired, "it is the last attached backend");
+        } else if (failure && isStillWrittenTo(desired) && !desired.isCompared()) {
+            compare(desired);
         } else {
             askCluster(desired);
         }
@@ -184,19 +192,26 @@ final class DesiredChanges {
                         .allMatch(this::isDetachmentRequested);
     }
 
+    /// Whether the pool replicates and still has the backend attached, so that no write through it can omit the backend.
+    private boolean isStillWrittenTo(DesiredChange desired) {
+        return state.settings().poolReplicates()
+                && desired.origin() == DesiredChange.Origin.HEALTH
+                && !state.backends().isQuarantined(desired.backend());
+    }
+
     private boolean isDetachmentRequested(int backend) {
         return votes.contains(backend) && find(DesiredChange.Aim.DETACH, backend).isPresent();
     }
 
-    /// Probes the backend until it answers or is no longer the last one.
-    private void spare(DesiredChange desired) {
+    /// Probes the backend until it answers or the reason to keep it has ended.
+    private void spare(DesiredChange desired, String why) {
         if (desired.refused() == 1) {
             state.tell(
                     NoticeLevel.WARN,
                     "backend "
                             + desired.backend()
-                            + " does not answer this node, but stays attached in the cluster: it"
-                            + " is the last attached backend");
+                            + " does not answer this node, but stays attached in the cluster: "
+                            + why);
         }
         desired.evidence(MonotonicTime.ZERO);
         desired.waiting(DesiredChange.Step.DUE, state.now().plus(EngineLimits.RETRY));
@@ -308,7 +323,11 @@ final class DesiredChanges {
         if (desired == null) {
             return;
         }
-        if (alive) {
+        if (alive && state.settings().poolReplicates()) {
+            // The network may have returned during the comparison, and no vote would show that.
+            desired.otherAnswered();
+            probeAgain(desired);
+        } else if (alive) {
             askCluster(desired);
         } else if (desired.otherIsSilent()) {
             nobodyAnswers(desired);
@@ -316,6 +335,11 @@ final class DesiredChanges {
     }
 
     private void nobodyAnswers(DesiredChange desired) {
+        if (state.settings().poolReplicates()) {
+            // A quarantined backend would miss writes if another one returned first.
+            spare(desired, "this node cannot reach any other backend either");
+            return;
+        }
         blackout.postpone(desired.backend());
         quarantine(
                 desired,

@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 import org.pgwatchdog.core.message.FailoverRequest;
 import org.pgwatchdog.core.message.FailoverResult;
 
-/// Where Pgpool-II replicates the data, one node detaches a backend without a vote, but not the last one.
+/// Where Pgpool-II replicates the data, a backend is detached without a vote. One node's failure must not cost more copies than necessary.
 final class LastCopyTest {
     private static final int ORDER = FailoverRequest.CONFIRMED | FailoverRequest.SWITCHOVER;
 
@@ -75,5 +75,49 @@ final class LastCopyTest {
         run.send(new BridgeEvent.BackendHealthy(0));
         run.pass(EngineLimits.RETRY);
         assertThat(run.wanted()).containsExactly(detach(0, 0), detach(1, 0));
+    }
+
+    @Test
+    void aNodeThatReachesNoBackendDetachesNone() {
+        run.follows("uu", -1);
+        run.seen("aa", -1);
+        run.othersAnswer(false);
+        run.send(new BridgeEvent.BackendFailed(0, "timeout"));
+        run.pass(Duration.ofMinutes(1));
+        assertThat(run.wanted()).isEmpty();
+        assertThat(run.changes()).as("SAFETY: no write may omit it").isEmpty();
+
+        run.othersAnswer(true);
+        run.pass(EngineLimits.RETRY);
+        assertThat(run.wanted()).containsExactly(detach(0, 0));
+    }
+
+    @Test
+    void norWhenTheNetworkReturnsWhileItComparesThem() {
+        run.follows("uu", -1);
+        run.seen("aa", -1);
+        run.databasesAreSlow(true);
+        run.send(new BridgeEvent.BackendFailed(0, "timeout"));
+        run.send(new BridgeEvent.BackendFailed(1, "timeout"));
+        run.answersAgain(true);
+        run.databasesAreSlow(false);
+
+        assertThat(run.wanted()).isEmpty();
+    }
+
+    @Test
+    void aBackendThatThePoolDetachesMeanwhileDoesNotReturn() {
+        run.follows("uu", -1);
+        run.seen("aa", -1);
+        run.othersAnswer(false);
+        run.send(new BridgeEvent.BackendFailed(0, "timeout"));
+        run.seen("da", -1);
+        run.answersAgain(true);
+        run.send(new BridgeEvent.BackendHealthy(0));
+        run.probedLast(true);
+        run.pass(Duration.ofSeconds(5));
+
+        assertThat(run.changes()).as("SAFETY: it may lack writes").isEmpty();
+        assertThat(run.wanted()).containsExactly(detach(0, ORDER));
     }
 }
