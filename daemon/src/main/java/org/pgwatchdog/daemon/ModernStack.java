@@ -108,7 +108,7 @@ final class ModernStack implements ProtocolStack {
                         HeartbeatDialect.modern(authentication, HeartbeatLayout.HOST_254),
                         this::offer);
         Watchdog watchdog = origin.newCore();
-        Core<Event, Effect> core = Core.of(watchdog).afterEachStep(() -> publishVotes(watchdog));
+        Core<Event, Effect> core = Core.of(watchdog).afterEachStep(() -> publish(watchdog));
         EffectRouter router =
                 new EffectRouter(
                         parts.drivers(),
@@ -200,9 +200,10 @@ final class ModernStack implements ProtocolStack {
         return mesh;
     }
 
-    private void publishVotes(Watchdog watchdog) {
+    private void publish(Watchdog watchdog) {
         highestTerm.set(watchdog.highestTerm());
         promisedUntil = watchdog.promisedUntil();
+        lifecheck.setFailoverRunning(watchdog.isFailoverRunning());
     }
 
     @Override

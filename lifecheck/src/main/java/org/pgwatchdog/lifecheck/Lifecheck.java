@@ -59,6 +59,7 @@ public final class Lifecheck implements AutoCloseable {
     private volatile BiPredicate<NodeId, InetAddress> ignored = (_, _) -> false;
     private volatile BiPredicate<InetAddress, byte[]> explainer = (_, _) -> false;
     private BooleanSupplier isLocalPoolFull = () -> false;
+    private volatile boolean failoverRunning;
     private final Map<NodeId, MonotonicTime> lastHeard = new ConcurrentHashMap<>();
 
     /// The heartbeats since the last turn of the loop, which they need not wake: nobody is judged before it.
@@ -106,6 +107,11 @@ public final class Lifecheck implements AutoCloseable {
         isLocalPoolFull = check;
     }
 
+    /// Tells the query method whether a failover is running, during which a pgpool that waits for it serves no client. Any thread may call.
+    public void setFailoverRunning(boolean running) {
+        failoverRunning = running;
+    }
+
     /// Opens the sockets and starts the checks.
     ///
     /// @throws IOException if a socket cannot be opened, naming the socket, the reason and the remedy. Nothing is left
@@ -142,7 +148,14 @@ public final class Lifecheck implements AutoCloseable {
                             now));
         }
         if (settings.method() == LifecheckMethod.QUERY) {
-            watches.add(new QueryWatch(settings, verdicts, probeExecutor, isLocalPoolFull, now));
+            watches.add(
+                    new QueryWatch(
+                            settings,
+                            verdicts,
+                            probeExecutor,
+                            isLocalPoolFull,
+                            () -> failoverRunning,
+                            now));
         }
         if (heartbeats.isPresent()) {
             watches.add(heartbeats.get());

@@ -21,6 +21,7 @@ import org.slf4j.LoggerFactory;
 /// Runs the query method. It queries every pgpool once per interval, all at the same time, including the local one if
 /// there is one. If all queries fail at once, the databases are probably unavailable, or a failover command is running.
 /// Then only the pgpools whose hosts refuse connections count as failed, and those that accept connections again count as alive.
+/// During a failover, the ports decide even if some pgpools answer, because the others may be waiting for its end.
 /// A pgpool whose processes all have clients does not count as failed, because another one would be just as full with these clients.
 final class QueryWatch implements Watch {
     private static final Logger LOG = LoggerFactory.getLogger(QueryWatch.class);
@@ -37,6 +38,7 @@ final class QueryWatch implements Watch {
     private final UnheardWatch unheard;
     private final NodeId local;
     private final BooleanSupplier isLocalPoolFull;
+    private final BooleanSupplier isFailoverRunning;
 
     /// The nodes at which the last login has timed out, and when that query began.
     private final Map<NodeId, MonotonicTime> timeouts = new TreeMap<>();
@@ -52,9 +54,11 @@ final class QueryWatch implements Watch {
             Verdicts verdicts,
             ProbeExecutor probeExecutor,
             BooleanSupplier isLocalPoolFull,
+            BooleanSupplier isFailoverRunning,
             MonotonicTime now) {
         this.local = settings.local().id();
         this.isLocalPoolFull = isLocalPoolFull;
+        this.isFailoverRunning = isFailoverRunning;
         this.interval = settings.interval();
         Duration limit = LifecheckLimits.queryLimit(interval);
         this.errandLimit = Durations.times(limit, 2).plusMillis(500);
@@ -159,13 +163,14 @@ final class QueryWatch implements Watch {
             databasesAway = false;
             observe(node.id(), true);
         }
-        if (databasesAway) {
-            // It only seems to fail alone: the queries of the others have proved nothing.
+        if (databasesAway || isFailoverRunning.getAsBoolean()) {
+            // The queries of the others have proved nothing about these.
             lookAt(judgement.failed());
         } else {
             judgement.failed().forEach(this::failedAlone);
         }
         if (!judgement.unclear().isEmpty()) {
+            allFailed();
             lookAt(judgement.unclear());
         }
     }
@@ -202,8 +207,7 @@ final class QueryWatch implements Watch {
         detector.observe(node, answered).ifPresent(verdicts::report);
     }
 
-    /// Handles a round in which all queries failed. A pgpool counts as failed only if nothing listens on its port.
-    private void lookAt(List<NodeId> unclear) {
+    private void allFailed() {
         if (!databasesAway) {
             databasesAway = true;
             LOG.warn(
@@ -211,6 +215,10 @@ final class QueryWatch implements Watch {
                             + " because the backends are down; until one answers, only a Pgpool-II"
                             + " whose host refuses connections is considered dead");
         }
+    }
+
+    /// Counts these pgpools as failed only if nothing listens on their ports.
+    private void lookAt(List<NodeId> unclear) {
         for (NodeAddress node : nodes) {
             if (unclear.contains(node.id())) {
                 boolean _ =
@@ -229,7 +237,8 @@ final class QueryWatch implements Watch {
         }
         if (outcome.equals(GreetingProbe.REFUSED)) {
             observe(node, false);
-        } else if (outcome.answered() && databasesAway) {
+        } else if (databasesAway && (outcome.answered() || node.equals(local))) {
+            // On this host, a connection times out if the listen queue is full.
             detector.listens(node).ifPresent(verdicts::report);
         }
     }

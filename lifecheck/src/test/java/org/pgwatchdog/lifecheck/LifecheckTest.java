@@ -266,6 +266,50 @@ class LifecheckTest {
         }
     }
 
+    /// A pgpool serves no client while its hook waits for the cluster's failover_command.
+    @Test
+    void queryMethodJudgesOnlyThePortsDuringAFailover() throws Exception {
+        try (PostgresServer server = PostgresServer.start();
+                Listener closing = Listener.greeting("");
+                Forwarder local = new Forwarder(0, server.port());
+                Forwarder peer = new Forwarder(0, server.port())) {
+            Lifecheck lifecheck = started(queryWithLocalPool(local.port(), peer.port()));
+            await().until(() -> local.served() > 5);
+
+            lifecheck.setFailoverRunning(true);
+            local.redirect(closing.port());
+            int before = local.served();
+            await().atMost(Duration.ofSeconds(30)).until(() -> local.served() > before + 12);
+            assertThat(reports).noneMatch(report -> report.startsWith("0 DEAD"));
+
+            lifecheck.setFailoverRunning(false);
+            await().atMost(Duration.ofSeconds(30))
+                    .until(() -> reports.contains("0 DEAD unable to connect to node"));
+        }
+    }
+
+    /// A pgpool that waits for the suspended primary of its own host accepts no connection.
+    @Test
+    void queryMethodFindsALocalPgpoolWhoseListenQueueIsFull() throws Exception {
+        try (PostgresServer server = PostgresServer.start()) {
+            Forwarder databases = new Forwarder(0, server.port());
+            Forwarder local = new Forwarder(0, databases.port());
+            try (Forwarder peer = new Forwarder(0, databases.port())) {
+                started(queryWithLocalPool(local.port(), peer.port()));
+                await().until(() -> local.served() > 2 && peer.served() > 2);
+                local.close();
+                await().atMost(Duration.ofSeconds(30))
+                        .until(() -> reports.contains("0 DEAD unable to connect to node"));
+                try (Listener _ = Listener.blackHole(local.port())) {
+                    databases.close();
+                    await().atMost(Duration.ofSeconds(30))
+                            .until(() ->
+                                    reports.contains("0 ALIVE node accepts connections again"));
+                }
+            }
+        }
+    }
+
     /// A fenced primary answers only when a majority of the nodes is back.
     @Test
     void queryMethodFindsAPgpoolThatReturnsWhileTheDatabasesAreAway() throws Exception {

@@ -57,6 +57,11 @@ public final class Watchdog implements StepwiseCore<Event, Effect> {
         return cluster.snapshot(now);
     }
 
+    /// Whether this node, or a leader that runs pgwatchdog, is carrying out a failover.
+    public boolean isFailoverRunning() {
+        return cluster.pendingFailovers().isAnyOpen();
+    }
+
     /// The highest election term that this node has stored or heard of.
     public long highestTerm() {
         return cluster.voter().known();

@@ -61,6 +61,10 @@ public final class SoloNode {
         return last;
     }
 
+    public boolean isFailoverRunning() {
+        return watchdog.isFailoverRunning();
+    }
+
     public MonotonicTime now() {
         return now;
     }

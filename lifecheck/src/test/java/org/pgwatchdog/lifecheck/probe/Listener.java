@@ -38,7 +38,12 @@ public final class Listener implements AutoCloseable {
 
     /// Full: connections are neither accepted nor refused.
     public static Listener blackHole() throws IOException {
-        var listener = new Listener(new ServerSocket(0, 1, InetAddress.getLoopbackAddress()));
+        return blackHole(0);
+    }
+
+    /// The same on this port.
+    public static Listener blackHole(int port) throws IOException {
+        var listener = new Listener(new ServerSocket(port, 1, InetAddress.getLoopbackAddress()));
         for (int i = 0; i < 4; i++) {
             Socket filler = new Socket();
             listener.fillers.add(filler);

@@ -238,6 +238,14 @@ public final class PendingFailovers {
                 : unfinished().map(Unfinished::operation);
     }
 
+    /// Whether this node knows of a failover that has not ended. Unlike [#open], this changes nothing.
+    public boolean isAnyOpen() {
+        return !isIdle()
+                || (unfinished != null
+                        && !isOld(unfinished)
+                        && !isVoid(unfinished.operation().request()));
+    }
+
     /// Handles the version of a backend status that is newer than all before. An unfinished failover that it no
     /// longer lists has ended.
     public void heardVersion(BookMark version) {

@@ -66,6 +66,20 @@ final class FailoverSuccessorTest {
     }
 
     @Test
+    void aFailoverIsRunningFromItsAnnouncementToItsEnd() {
+        SoloNode node = follower();
+        assertThat(node.isFailoverRunning()).isFalse();
+        hearStart(node, 0, BEGUN);
+        assertThat(node.isFailoverRunning()).as("on a follower").isTrue();
+        inherit(node);
+        assertThat(node.isFailoverRunning()).as("on the leader").isTrue();
+
+        node.happen(new Event.FailoverStarted(BEGUN.id()));
+        node.happen(new Event.FailoverEnded(BEGUN.id(), Optional.of(PROMOTED), "done"));
+        assertThat(node.isFailoverRunning()).isFalse();
+    }
+
+    @Test
     void theRoleComesBeforeTheWork() {
         SoloNode node = follower();
         hearStart(node, 0, BEGUN);
