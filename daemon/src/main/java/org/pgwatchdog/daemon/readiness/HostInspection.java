@@ -166,7 +166,7 @@ final class HostInspection {
         attached(view)
                 .forEach(server ->
                         parts.add(server.fingerprint(DerivedLogins.checkUsers(now.bridge()))));
-        ofNode = condition.findings(now, backends);
+        ofNode = condition.findings(now, backends, view);
         fingerprint = Digests.of(parts.toString());
     }
 

@@ -17,6 +17,7 @@ import org.pgwatchdog.daemon.wiring.LifecheckWiring;
 import org.pgwatchdog.lifecheck.detect.ProcessSight;
 import org.pgwatchdog.lifecheck.probe.LocalPgpoolProbe;
 import org.pgwatchdog.replication.fitness.FindingKind;
+import org.pgwatchdog.replication.rules.ClusterView;
 import org.pgwatchdog.replication.rules.HostFinding;
 
 /// What the running node knows about itself without a login. Thread-safe.
@@ -67,7 +68,7 @@ public record NodeCondition(
     /// What keeps this node from voting, or from returning after a power failure. Reads files.
     ///
     /// @param backends the servers of this host
-    List<HostFinding> findings(WatchdogSettings settings, Set<Integer> backends) {
+    List<HostFinding> findings(WatchdogSettings settings, Set<Integer> backends, ClusterView view) {
         String node = "node " + settings.cluster().localId();
         List<HostFinding> found = new ArrayList<>();
         unwritable
@@ -77,12 +78,7 @@ public record NodeCondition(
                                 FindingKind.STATE_UNWRITABLE.onHost(
                                         node + " cannot write to its state_dir: " + why,
                                         "free some space on that disk, and make sure that it is writable")));
-        if (abstains(settings)) {
-            found.add(
-                    FindingKind.WITNESS_ABSTAINS.onHost(
-                            node + " is a witness that does not check the backends",
-                            "on its host, list the backends and set bridge_mode = 'managed'; see docs/start/install.md"));
-        }
+        abstention(settings, view).ifPresent(found::add);
         List<String> units = units(settings, backends);
         if (!units.isEmpty()) {
             BootUnits boot = new BootUnits(ROOT);
@@ -100,13 +96,28 @@ public record NodeCondition(
         return found;
     }
 
-    /// Without a Pgpool-II, only the health check of the managed mode can find that a backend has failed.
-    private static boolean abstains(WatchdogSettings settings) {
+    /// Without a Pgpool-II, only the health check of the managed mode can find that a backend has failed. A node that reaches no
+    /// other backend does not vote against the primary, because it may itself be cut off.
+    private Optional<HostFinding> abstention(WatchdogSettings settings, ClusterView view) {
         WatchdogConfig.Failover rules = settings.cluster().failover();
-        return !settings.local().present()
-                && settings.bridge().mode() != BridgeSettings.Mode.MANAGED
-                && rules.whenQuorumExists()
-                && rules.requireConsensus();
+        if (settings.local().present() || !rules.whenQuorumExists() || !rules.requireConsensus()) {
+            return Optional.empty();
+        }
+        String witness = "node " + settings.cluster().localId() + " is a witness that ";
+        if (settings.bridge().mode() != BridgeSettings.Mode.MANAGED) {
+            return Optional.of(
+                    FindingKind.WITNESS_ABSTAINS.onHost(
+                            witness + "does not check the backends",
+                            "on its host, list the backends and set bridge_mode = 'managed'; see docs/start/install.md"));
+        }
+        List<Integer> standbys =
+                view.attached().stream().filter(id -> id != view.primary()).toList();
+        return !standbys.isEmpty() && quarantined.get().containsAll(standbys)
+                ? Optional.of(
+                        FindingKind.WITNESS_ABSTAINS.onHost(
+                                witness + "cannot reach any standby",
+                                "check backend_hostnameN and backend_portN on its host, and let it connect to PostgreSQL on all database hosts"))
+                : Optional.empty();
     }
 
     /// None unless systemd runs pgwatchdog, because something else then starts the services, such as a container engine.

@@ -14,6 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.pgwatchdog.bridge.conf.SettingsResult;
 import org.pgwatchdog.bridge.conf.WatchdogSettings;
 import org.pgwatchdog.replication.fitness.FindingKind;
+import org.pgwatchdog.replication.rules.ClusterView;
 import org.pgwatchdog.replication.rules.HostFinding;
 
 final class NodeConditionTest {
@@ -47,14 +48,30 @@ final class NodeConditionTest {
         assertThat(kinds("")).isEmpty();
     }
 
-    private List<FindingKind> kinds(String lines) throws IOException {
+    @Test
+    void aWitnessThatReachesNoStandbySaysThatItAbstains() throws IOException {
+        assertThat(kinds(WITNESS + CHECKS, 0, 1)).containsExactly(FindingKind.WITNESS_ABSTAINS);
+        assertThat(kinds(WITNESS + CHECKS, 1)).containsExactly(FindingKind.WITNESS_ABSTAINS);
+        assertThat(kinds(WITNESS + CHECKS, 0)).isEmpty();
+        assertThat(kinds("", 0, 1)).isEmpty();
+    }
+
+    /// Backend 0 is the primary, and backend 1 is its standby.
+    private List<FindingKind> kinds(String lines, Integer... quarantined) throws IOException {
         Path file = Files.writeString(directory.resolve("pgwatchdog.conf"), NODES + lines);
         SettingsResult result = WatchdogSettings.load(List.of(file), OptionalInt.of(0));
         assertThat(result).isInstanceOf(SettingsResult.Loaded.class);
         var condition =
                 new NodeCondition(
-                        () -> false, Optional::empty, List::of, Optional::empty, List::of);
-        return condition.findings(((SettingsResult.Loaded) result).settings(), Set.of()).stream()
+                        () -> false,
+                        Optional::empty,
+                        List::of,
+                        Optional::empty,
+                        () -> List.of(quarantined));
+        var view = new ClusterView(true, false, 0, Set.of(0, 1));
+        return condition
+                .findings(((SettingsResult.Loaded) result).settings(), Set.of(), view)
+                .stream()
                 .map(HostFinding::kind)
                 .toList();
     }

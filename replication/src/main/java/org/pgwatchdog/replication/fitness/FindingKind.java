@@ -49,7 +49,7 @@ public enum FindingKind {
     STATE_UNWRITABLE(LESS_SUITABLE, LESS_SUITABLE, FIT, STORE, FAILS, Code.CANNOT_STORE),
     /// The node cannot use the witness store, so it has no quorum without the other node.
     WITNESS_UNUSABLE(LESS_SUITABLE, FIT, FIT, STORE, FAILS, Code.CANNOT_STORE),
-    /// This witness node does not check the backends, so it never votes for their failover.
+    /// This witness node does not check or cannot reach the backends, so it does not vote for their failover.
     WITNESS_ABSTAINS(FIT, FIT, FIT, STORE, FAILS, Code.CONFIGURATION_ERROR),
     /// Pgpool-II serves no client of the virtual IP.
     POOL_CANNOT_SERVE(UNFIT, LESS_SUITABLE, FIT, SERVE, FAILS, Code.CANNOT_SERVE),
