@@ -121,7 +121,17 @@ public final class Samples {
         return node(id, state, "");
     }
 
+    /// A node whose last packet arrived that long ago.
+    public static NodeSnapshot node(int id, WatchdogState state, Duration silence) {
+        return node(id, state, "", silence);
+    }
+
     private static NodeSnapshot node(int id, WatchdogState state, String delegateIp) {
+        return node(id, state, delegateIp, Duration.ofMillis(120));
+    }
+
+    private static NodeSnapshot node(
+            int id, WatchdogState state, String delegateIp, Duration silence) {
         return new NodeSnapshot(
                 address(id, 9000 + id),
                 state,
@@ -131,7 +141,7 @@ public final class Samples {
                 delegateIp,
                 1,
                 Optional.empty(),
-                id == 0 ? Optional.empty() : Optional.of(Duration.ofMillis(120)),
+                id == 0 ? Optional.empty() : Optional.of(silence),
                 NodeSnapshot.Kind.PGWATCHDOG,
                 "4.7.0",
                 true,

@@ -1,5 +1,6 @@
 package org.pgwatchdog.daemon.readiness;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -21,6 +22,8 @@ import org.pgwatchdog.replication.rules.HostFinding;
 /// Collects the results of all nodes once. A login depends on two hosts, so every node first sends its fingerprint, and then
 /// repeats its checks if any of the fingerprints has changed. Blocks, with a limit. One thread.
 final class EvidenceRound {
+    /// A node that has been asked, and has not been heard for this long, may be lost.
+    private static final Duration SILENCE = Duration.ofSeconds(3);
 
     private final Scope scope;
     private final PeerRequests peers;
@@ -56,6 +59,14 @@ final class EvidenceRound {
                             .map(NodeSnapshot::id)
                             .toList(),
                     cluster.votesRequired() - (cluster.witness().isPresent() ? 1 : 0));
+        }
+
+        /// Whether one of these nodes has fallen silent. A lost one counts as joined until `wd_heartbeat_deadtime` has passed.
+        boolean hasSilentAmong(List<NodeSnapshot> nodes) {
+            return nodes.stream()
+                    .filter(one -> joined.contains(one.id()))
+                    .flatMap(one -> one.lastHeard().stream())
+                    .anyMatch(time -> time.compareTo(SILENCE) >= 0);
         }
     }
 

@@ -141,13 +141,20 @@ public final class FailoverReadiness implements EvidenceSource, AutoCloseable {
     @Override
     public Evidence recent() {
         Optional<EvidenceRound.Scope> scope = scope();
-        if (scope.isPresent()) {
-            Running round = begin();
-            var _ = CoreAnswers.await(round.end(), round.patience().remaining());
-        }
-        return scope.filter(this::isCollected).isPresent()
+        return scope.filter(this::refresh).filter(this::isCollected).isPresent()
                 ? new FailoverObstacles(last()).withPriorities(priorities())
                 : last().outdated();
+    }
+
+    /// Waits briefly for a round. If it takes longer, the previous one stands in for it, unless the delay may be due to a lost node.
+    ///
+    /// @return whether the last evidence can be used
+    private boolean refresh(EvidenceRound.Scope scope) {
+        Running round = begin();
+        return CoreAnswers.await(round.end(), round.patience().remaining()).isPresent()
+                || CoreAnswers.await(snapshot.get())
+                        .filter(cluster -> scope.hasSilentAmong(cluster.nodes()))
+                        .isEmpty();
     }
 
     private Map<Integer, Integer> priorities() {
