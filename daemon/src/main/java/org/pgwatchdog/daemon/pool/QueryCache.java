@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.pgwatchdog.bridge.conf.WatchdogSettings;
 import org.pgwatchdog.bridge.health.Login;
 import org.pgwatchdog.bridge.pcp.PcpAccepted;
@@ -54,6 +55,9 @@ public final class QueryCache {
     /// The process ID of the Pgpool-II whose cache has served the leader's clients.
     private volatile long usedBy;
 
+    /// The process ID of the Pgpool-II that has run while the files turned the cache on. A reload does not turn its cache off.
+    private volatile long cachingPool;
+
     private volatile boolean standsBy;
 
     /// Whether this node is a standby that is allowed to restart Pgpool-II.
@@ -63,7 +67,7 @@ public final class QueryCache {
     private volatile boolean isDue;
 
     // Only the running review uses these.
-    private long stored;
+    private List<Long> stored;
     private boolean hasTriedRestart;
 
     public QueryCache(Supplier<WatchdogSettings> settings, RunOptions options, NoticeLog notices) {
@@ -76,18 +80,19 @@ public final class QueryCache {
                         .stateDirectory()
                         .resolve("pgwatchdog-query-cache-" + now.cluster().localAddress().wdPort());
         this.stored = read(file);
-        this.usedBy = stored;
-        this.isDue = stored != NONE;
+        this.usedBy = stored.getFirst();
+        this.cachingPool = stored.getLast();
+        this.isDue = usedBy != NONE;
     }
 
     /// Empties the cache once more if that is quick, because clients may have connected to this host directly. Warns if it may be stale.
     public void beforeTakeover() {
         standsBy = false;
         isDue = false;
-        if (!settings.get().clearsQueryCache()) {
+        long pid = isInUse() ? observePool() : NONE;
+        if (!isInUse()) {
             return;
         }
-        long pid = pid();
         boolean mayBeStale = pid == NONE || pid == usedBy;
         usedBy = pid;
         if (!isDone(invalidate(TAKEOVER)) && mayBeStale) {
@@ -115,14 +120,14 @@ public final class QueryCache {
         if (cluster.escalated()) {
             isDue = true;
         }
-        if (settings.get().clearsQueryCache()) {
+        if (isInUse()) {
             boolean _ = Task.tryRun("query-cache", 1, () -> review(serves, mayRestart));
         }
     }
 
     /// Keeps the virtual IP from returning before the cache has been emptied, because a leader's Pgpool-II is not restarted. Returns at once.
     public List<HostFinding> findings() {
-        return mayEmpty && isDue && usedBy != NONE && settings.get().clearsQueryCache()
+        return mayEmpty && isDue && usedBy != NONE && isInUse()
                 ? List.of(
                         FindingKind.POOL_CANNOT_SERVE.onHost(
                                 "node "
@@ -132,9 +137,24 @@ public final class QueryCache {
                 : List.of();
     }
 
-    private synchronized void review(boolean serves, boolean mayRestart) {
+    private boolean isInUse() {
+        WatchdogSettings now = settings.get();
+        return now.clearsQueryCache()
+                || (cachingPool != NONE && now.vip().clearMemqcacheOnEscalation());
+    }
+
+    /// Returns the process ID of Pgpool-II, and notes whether that process has a cache.
+    private long observePool() {
         long pid = pid();
-        if (serves) {
+        cachingPool = settings.get().clearsQueryCache() || pid == cachingPool ? pid : NONE;
+        return pid;
+    }
+
+    private synchronized void review(boolean serves, boolean mayRestart) {
+        long pid = observePool();
+        if (!isInUse()) {
+            usedBy = NONE;
+        } else if (serves) {
             usedBy = pid;
             hasTriedRestart = false;
         } else if (pid != NONE && pid != usedBy && mayEmpty) {
@@ -147,7 +167,7 @@ public final class QueryCache {
                 usedBy = NONE;
             }
         }
-        store(usedBy);
+        store(List.of(usedBy, cachingPool));
     }
 
     /// A failure of PCP is no reason for a restart, and the next review tries again.
@@ -222,21 +242,20 @@ public final class QueryCache {
                 : NONE;
     }
 
-    private static long read(Path file) {
+    private static List<Long> read(Path file) {
         try {
-            return Long.parseLong(
-                    new String(OwnFiles.read(file, FILE_BYTES_MAX), StandardCharsets.UTF_8)
-                            .strip());
+            String text = new String(OwnFiles.read(file, FILE_BYTES_MAX), StandardCharsets.UTF_8);
+            return Stream.of(text.strip().split(" ", -1)).map(Long::valueOf).toList();
         } catch (IOException | NumberFormatException _) {
-            return NONE;
+            return List.of(NONE, NONE);
         }
     }
 
-    private void store(long pid) {
-        if (pid != stored) {
-            stored = pid;
+    private void store(List<Long> pids) {
+        if (!pids.equals(stored)) {
+            stored = pids;
             try {
-                OwnFiles.replace(file, pid + "\n");
+                OwnFiles.replace(file, pids.getFirst() + " " + pids.getLast() + "\n");
             } catch (IOException e) {
                 notices.tell(CODE, NoticeLevel.WARN, "cannot write " + file + ": " + e);
             }
