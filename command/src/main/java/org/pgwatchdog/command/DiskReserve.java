@@ -103,6 +103,9 @@ public record DiskReserve(Path directory) {
                 tryNewFile();
             } else if (directory.toFile().getUsableSpace() < AMPLE_BYTES) {
                 locked(() -> overwrite(spare(), new byte[FILE_BYTES]));
+            } else {
+                // After an error, ext4 can still seem writable, but it opens no file for writing.
+                locked(() -> {});
             }
             return Optional.empty();
         } catch (IOException e) {

@@ -40,7 +40,7 @@ class FullStateDirectoryTest {
                                 "-rm",
                                 "sh",
                                 "-ec",
-                                "mount -t tmpfs -o size=256k,nr_inodes=32,mode=700 small \"$0\"; echo mounted; read _; mount -o remount,bind,ro \"$0\"; echo read-only; read _",
+                                "mount -t tmpfs -o size=256k,nr_inodes=32,mode=700 small \"$0\"; echo mounted; read -r line; eval \"$line\"; echo read-only; read _",
                                 mountPoint.toString())
                         .redirectErrorStream(true)
                         .start();
@@ -107,10 +107,24 @@ class FullStateDirectoryTest {
 
     @Test
     void readOnlyDirectoryIsReported() throws IOException {
-        assertThat(new DiskReserve(state).problem()).isEmpty();
-        namespace.outputWriter().append('\n').flush();
-        assertThat(namespace.inputReader().readLine()).isEqualTo("read-only");
+        makeReadOnly("mount -o remount,bind,ro \"$0\"");
 
         assertThat(new DiskReserve(state).problem().orElseThrow()).endsWith("is not writable");
+    }
+
+    /// This imitates ext4 after an error, which on recent kernels refuses to open files for writing but is not remounted.
+    @Test
+    void directoryThatOnlySeemsWritableIsReported() throws IOException {
+        makeReadOnly(
+                "mount -o remount,size=64m \"$0\"; for file in \"$0\"/.pgwatchdog*; do mount --bind -o ro $file $file; done");
+
+        assertThat(state).isWritable();
+        assertThat(new DiskReserve(state).problem()).get().asString().startsWith("could not write");
+    }
+
+    private void makeReadOnly(String command) throws IOException {
+        assertThat(new DiskReserve(state).problem()).isEmpty();
+        namespace.outputWriter().append(command).append('\n').flush();
+        assertThat(namespace.inputReader().readLine()).isEqualTo("read-only");
     }
 }
