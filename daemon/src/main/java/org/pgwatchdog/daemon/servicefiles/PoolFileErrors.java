@@ -90,8 +90,13 @@ public final class PoolFileErrors {
                 .map(file -> file + " is missing, or its user may not read it");
     }
 
-    /// Pgpool-II notes in a directory which tables each cached result depends on. Without it, no write invalidates a result.
     Optional<String> ofCache(PgpoolConf conf) {
+        return ofCacheDirectory(conf).filter(_ -> seesSameFiles());
+    }
+
+    /// Pgpool-II notes in a directory which tables each cached result depends on. Without it, no write invalidates a result.
+    /// The process must run as the user of Pgpool-II.
+    public static Optional<String> ofCacheDirectory(PgpoolConf conf) {
         Path directory =
                 Path.of("/").resolve(conf.value("memqcache_oiddir").orElse(CACHE_DIRECTORY));
         Path existing = Files.exists(directory) ? directory : directory.resolve("..").normalize();
@@ -102,8 +107,7 @@ public final class PoolFileErrors {
                 .filter(_ ->
                         conf.isOn("memory_cache_enabled", false)
                                 && conf.isOn("memqcache_auto_cache_invalidation", true)
-                                && !(Files.isDirectory(existing) && Files.isWritable(existing))
-                                && seesSameFiles());
+                                && !(Files.isDirectory(existing) && Files.isWritable(existing)));
     }
 
     /// Without a certificate, `ssl` affects only the connections to PostgreSQL.

@@ -1,6 +1,8 @@
 package org.pgwatchdog.tools.setup;
 
 import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -8,10 +10,13 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.pgwatchdog.bridge.conf.BridgeSettings;
+import org.pgwatchdog.bridge.conf.ConfEntry;
+import org.pgwatchdog.bridge.conf.ConfSource;
 import org.pgwatchdog.bridge.conf.SynchronousSetting;
 import org.pgwatchdog.bridge.conf.WatchdogSettings;
 import org.pgwatchdog.bridge.conf.WitnessSettings;
 import org.pgwatchdog.daemon.parameters.NodeParameters;
+import org.pgwatchdog.daemon.servicefiles.PoolFileErrors;
 import org.pgwatchdog.daemon.servicefiles.SettableParameters;
 
 /// The cluster-wide parameters that `setup --join` takes from the cluster. They replace the values in this host's files, and those
@@ -109,7 +114,10 @@ record InheritedParameters(
     }
 
     /// Writes the values that the cluster sets, and corrects the cluster-wide ones that this host sets differently.
-    void addTo(OwnFile own, Configuration conf) {
+    ///
+    /// @throws SetupRefusal if this host cannot use them
+    void addTo(OwnFile own, Configuration conf) throws SetupRefusal, IOException {
+        requireCacheDirectory(conf);
         shared.forEach((name, value) -> {
             if (!isForPool(name)) {
                 own.add(name, value, "as in the cluster");
@@ -124,6 +132,24 @@ record InheritedParameters(
                 own.require(name, value, "as in the cluster");
             }
         });
+    }
+
+    /// Pgpool-II would start without it, and return outdated rows as soon as this host has the virtual IP.
+    private void requireCacheDirectory(Configuration conf) throws SetupRefusal, IOException {
+        if (!shared.containsKey("memory_cache_enabled")) {
+            return;
+        }
+        List<ConfEntry> entries = new ArrayList<>(conf.pool().entries());
+        entries.removeIf(entry -> shared.containsKey(entry.key()));
+        var source = new ConfSource(conf.poolFile(), 0);
+        shared.forEach((name, value) -> entries.add(new ConfEntry(name, value, source)));
+        Optional<String> error =
+                Delegates.as(
+                        Delegates.ofThisHost().users().stream().findFirst(),
+                        () -> PoolFileErrors.ofCacheDirectory(conf.pool().withEntries(entries)));
+        if (error.isPresent()) {
+            throw new SetupRefusal("the cluster has memory_cache_enabled on, and " + error.get());
+        }
     }
 
     /// Names the parameters that other hosts set, and that this host still lacks.

@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.pgwatchdog.command.files.DurableFiles;
 
 class InheritedParametersTest {
     private static final String STORED =
@@ -25,6 +26,7 @@ class InheritedParametersTest {
 
     @TempDir Path root;
     private MethodRequest method = MethodRequest.NONE;
+    private String poolLines = "";
 
     @Test
     void clusterOverridesTheHostAndTheChoicesOfSetup() throws Exception {
@@ -80,6 +82,20 @@ class InheritedParametersTest {
     }
 
     @Test
+    void queryCacheIsNotCopiedToAHostWithoutItsDirectory() throws Exception {
+        String stored =
+                "{\"values\": {}, \"written\": [], \"shared\": {\"memory_cache_enabled\": \"on\"}}";
+        poolLines = "memqcache_oiddir = '" + root.resolve("log/oiddir") + "'\n";
+        assertThatThrownBy(() -> join(stored, ""))
+                .hasMessageContaining("the query cache needs the directory " + root);
+
+        DurableFiles.setMode(root, 0755);
+        DurableFiles.setMode(Files.createDirectory(root.resolve("log")), 0777);
+
+        assertThat(join(stored, "").added()).isEmpty();
+    }
+
+    @Test
     void parametersThatAreNotCopiedAreNamed() throws Exception {
         var inherited = InheritedParameters.parse(STORED, request(Optional.empty()), false);
 
@@ -105,7 +121,7 @@ class InheritedParametersTest {
         SetupRequest request = request(Optional.empty());
         Configuration conf =
                 Configuration.read(
-                        Files.writeString(root.resolve("pgpool.conf"), "port = 9999\n"),
+                        Files.writeString(root.resolve("pgpool.conf"), "port = 9999\n" + poolLines),
                         Files.writeString(root.resolve("pgwatchdog.conf"), ownLines),
                         Optional.empty(),
                         InheritedParameters.parse(stored, request, false));
