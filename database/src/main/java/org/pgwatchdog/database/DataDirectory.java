@@ -22,6 +22,7 @@ import org.pgwatchdog.command.files.DurableFiles;
 import org.pgwatchdog.command.progress.ProcessStart;
 import org.pgwatchdog.database.control.ServerFiles;
 import org.pgwatchdog.database.files.Disk;
+import org.pgwatchdog.database.files.HostFiles;
 import org.pgwatchdog.database.files.StorageLayout;
 import org.pgwatchdog.database.process.ExitWatch;
 import org.pgwatchdog.database.process.Postmaster;
@@ -253,6 +254,20 @@ public record DataDirectory(Path path) implements ServerFiles {
     /// Whether the group may write to the directory, or other users have any access. PostgreSQL then refuses to start.
     public boolean hasInvalidPermissions() throws IOException {
         return ((int) Files.getAttribute(path, "unix:mode") & 0b000_010_111) != 0;
+    }
+
+    /// `postgresql.auto.conf`, if it exists but the server's user may not read it. PostgreSQL then skips it without an error.
+    /// Only for pgwatchdog's own modules.
+    public Optional<Path> unreadableSettings() throws IOException {
+        Path file = path.resolve(HostFiles.AUTO);
+        if (!Files.exists(file)) {
+            return Optional.empty();
+        }
+        // This process can be root's.
+        boolean isPrivateToOther =
+                !Files.getOwner(file).equals(Files.getOwner(path))
+                        && ((int) Files.getAttribute(file, "unix:mode") & 0b000_100_100) == 0;
+        return Optional.of(file).filter(_ -> isPrivateToOther || !Files.isReadable(file));
     }
 
     /// A line of the file `postmaster.pid`, counted from 1; empty if the file or the line is missing.

@@ -14,6 +14,14 @@ final class ServerFileFindings {
 
     static List<HostFinding> of(int backend, DataDirectory data) throws IOException {
         List<HostFinding> found = new ArrayList<>();
+        data.unreadableSettings()
+                .ifPresent(file ->
+                        found.add(
+                                FindingKind.DISK_BROKEN.onBackend(
+                                        backend,
+                                        "backend %d may not read %s, so its replication cannot be managed"
+                                                .formatted(backend, file),
+                                        "give that file to the owner of the data directory, with the mode 0600")));
         if (data.hasInvalidPermissions()) {
             found.add(
                     FindingKind.WOULD_NOT_RESTART.onBackend(

@@ -279,7 +279,7 @@ final class SynchronousKeeper implements AutoCloseable {
         }
     }
 
-    /// A file that cannot be read must not keep the record from being updated. A reload would not apply it either.
+    /// A file that cannot be read must not keep the record from being updated. A reload skips it, and the record then follows the running value.
     private boolean hasLost(String setting) {
         try {
             return server.lacksSynchronousStandbys(setting);

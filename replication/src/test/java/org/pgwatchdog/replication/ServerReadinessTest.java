@@ -4,11 +4,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.net.InetAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.pgwatchdog.command.Account;
+import org.pgwatchdog.command.files.DurableFiles;
+import org.pgwatchdog.database.DataDirectory;
 import org.pgwatchdog.replication.fitness.FindingKind;
 import org.pgwatchdog.replication.rules.ClusterView;
 import org.pgwatchdog.replication.rules.Fitness;
@@ -76,6 +82,25 @@ final class ServerReadinessTest {
             assertThat(trio.node(0).readiness().getFirst().check(VIEW, CLIENTS, true))
                     .anyMatch(one -> one.trouble().code() == Code.ROLE_EXPIRY);
         }
+    }
+
+    /// PostgreSQL skips that file without an error, and a failover cannot remove `primary_conninfo` from it.
+    @Test
+    void standbyThatCannotReadItsAutomaticSettingsIsUnfit(@TempDir Path data) throws IOException {
+        Path file = Files.createFile(data.resolve("postgresql.auto.conf"));
+        DurableFiles.setMode(data, 0700);
+        assertThat(ServerFileFindings.of(1, new DataDirectory(data))).isEmpty();
+
+        if (Account.isProcessRoot()) {
+            Files.setAttribute(data, "unix:uid", 65534);
+            DurableFiles.setMode(file, 0644);
+            assertThat(ServerFileFindings.of(1, new DataDirectory(data))).isEmpty();
+        }
+        DurableFiles.setMode(file, Account.isProcessRoot() ? 0600 : 0);
+
+        assertThat(ServerFileFindings.of(1, new DataDirectory(data)))
+                .extracting(HostFinding::kind)
+                .containsExactly(FindingKind.DISK_BROKEN);
     }
 
     @Test

@@ -83,7 +83,7 @@ public enum FindingKind {
     VOLUME_FULL(FIT, UNFIT, UNFIT, PROMOTE, FAILS, Code.DISK_FULL),
     /// The volume of the data directory is full, so a failover cannot stop the WAL receiver.
     DISK_FULL(FIT, UNFIT, UNFIT, PROMOTE, FAILS, Code.DISK_FULL),
-    /// A directory of the server is not writable.
+    /// A directory of the server is not writable, or `postgresql.auto.conf` cannot be read and therefore not be changed.
     DISK_BROKEN(FIT, UNFIT, UNFIT, PROMOTE, FAILS, Code.DISK_BROKEN),
     /// On this host, a base backup would fail, or the standby would not start or not accept connections.
     STANDBY_WOULD_FAIL(FIT, UNFIT, FIT, PROMOTE, FAILS, Code.HOST_DIFFERS),
