@@ -5,6 +5,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
+import java.text.Normalizer;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.LinkedHashMap;
@@ -30,6 +31,15 @@ import org.pgwatchdog.session.PoolPassword;
 public record PoolPasswords(String text, Optional<Path> keyFile) {
     /// Pgpool-II reads 128 characters of a field, which is enough for a password of this length when it is encrypted.
     private static final int PASSWORD_BYTES_MAX = 79;
+
+    /// The characters that SCRAM omits or replaces by a space (RFC 4013), although NFKC keeps them.
+    private static final Pattern REMOVED_BY_SASLPREP =
+            Pattern.compile(
+                    "[\\u00AD\\u034F\\u1680\\u1806\\u180B-\\u180D\\u200B-\\u200D\\u2060\\uFE00-\\uFE0F]");
+
+    /// PostgreSQL stores such a text as it is.
+    private static final Pattern HASH =
+            Pattern.compile("md5[0-9a-f]{32}|SCRAM-SHA-256\\$[0-9]+:.+\\$.+:.+");
 
     private static final String AES = "AES";
 
@@ -66,6 +76,15 @@ public record PoolPasswords(String text, Optional<Path> keyFile) {
                     "the password must be one line of 1 to "
                             + PASSWORD_BYTES_MAX
                             + " bytes in UTF-8");
+        }
+        if (!Normalizer.isNormalized(password, Normalizer.Form.NFKC)
+                || REMOVED_BY_SASLPREP.matcher(password).find()) {
+            throw new IllegalArgumentException(
+                    "the password has a character that PostgreSQL normalizes but Pgpool-II does not, such as a no-break space or a combining accent, so every login would fail");
+        }
+        if (HASH.matcher(password).matches()) {
+            throw new IllegalArgumentException(
+                    "this is the hash of a password, but Pgpool-II needs the password itself");
         }
     }
 

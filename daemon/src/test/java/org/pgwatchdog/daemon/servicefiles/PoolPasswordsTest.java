@@ -80,6 +80,28 @@ class PoolPasswordsTest {
                 .withMessageContaining("the pool_passwd entry of");
     }
 
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "no\u00A0break",
+                "mu\u0308ller",
+                "m²",
+                "soft\u00ADhyphen",
+                "zero\u200Bwidth",
+                "md50123456789abcdef0123456789abcdef",
+                "SCRAM-SHA-256$4096:c2FsdA==$c3RvcmVk:c2VydmVy"
+            })
+    void passwordThatPostgresWouldStoreDifferentlyIsRefused(String password) {
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> PoolPasswords.requireUsable(password));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"pässwörd €", "пароль", "密码", "md5abc", "AESabc"})
+    void otherPasswordsAreAccepted(String password) {
+        assertThat(PoolPasswords.entryFor(password, false)).isEqualTo("TEXT" + password);
+    }
+
     @Test
     void longestPasswordFitsIntoAFieldOfPgpool() throws IOException {
         String line =
