@@ -83,7 +83,7 @@ final class HostInspection {
         this.options = options;
         this.settings = settings;
         this.condition = condition;
-        this.defects = new PoolFileErrors(settings);
+        this.defects = new PoolFileErrors(settings, options.keyFile());
         this.servers = servers;
         this.backends = servers.stream().map(ServerReadiness::backend).collect(Collectors.toSet());
         this.listener = listener;

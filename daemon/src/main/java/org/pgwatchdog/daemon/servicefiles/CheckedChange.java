@@ -183,7 +183,7 @@ public final class CheckedChange {
                             + " has been replaced, but Pgpool-II still reads the old file; restart Pgpool-II on this host");
         }
         if (encrypts) {
-            host.requirePoolReads("-k|--key-file", host.options().keyFile().orElseThrow());
+            host.requirePoolReads(ServiceHost.KEY_OPTION, host.options().keyFile().orElseThrow());
         }
     }
 
@@ -206,7 +206,8 @@ public final class CheckedChange {
                         one.name().matches("num_init_children|reserved_connections|max_pool"))) {
             requireRoomForClients(conf);
         }
-        Optional<String> defect = new PoolFileErrors(host.settings()).ofCache(conf);
+        Optional<String> defect =
+                new PoolFileErrors(host.settings(), host.options().keyFile()).ofCache(conf);
         if (defect.isPresent()
                 && forPool.stream().anyMatch(one -> one.name().matches("mem(ory_|q)cache_.*"))) {
             throw new IOException(defect.get());

@@ -34,7 +34,7 @@ public final class LocalServices {
     public LocalServices(ServiceHost host, Path stateFile) {
         this.host = host;
         this.state = new ServiceState(stateFile);
-        this.defects = new PoolFileErrors(host.settings());
+        this.defects = new PoolFileErrors(host.settings(), host.options().keyFile());
         this.files = host.options().files();
     }
 

@@ -1,6 +1,7 @@
 package org.pgwatchdog.daemon.servicefiles;
 
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
@@ -16,20 +17,23 @@ import org.pgwatchdog.replication.hba.HbaFile;
 import org.pgwatchdog.replication.hba.HbaFile.Dialect;
 
 /// Finds the errors in spite of which the Pgpool-II of this host starts. It only logs them, and then refuses clients or returns
-/// outdated rows. A running Pgpool-II hides such an error, because it keeps its rules and its TLS key. Blocks, with a limit. Thread-safe.
+/// outdated rows. A running Pgpool-II hides such an error, because it keeps its rules and its keys. Blocks, with a limit. Thread-safe.
 ///
 /// The files are not judged if Pgpool-II runs in a container or as another user, because it may then see other files.
 public final class PoolFileErrors {
     private static final String CACHE_DIRECTORY = "/var/log/pgpool/oiddir";
 
     private final Supplier<WatchdogSettings> settings;
+    private final Optional<Path> keyFile;
 
     /// The process that is known to offer TLS. It is not asked again, because it would log the missing handshake.
     private volatile long offersTls;
 
     /// @param settings returns the settings in force
-    public PoolFileErrors(Supplier<WatchdogSettings> settings) {
+    /// @param keyFile the `.pgpoolkey` of the daemon
+    public PoolFileErrors(Supplier<WatchdogSettings> settings, Optional<Path> keyFile) {
         this.settings = settings;
+        this.keyFile = keyFile;
     }
 
     /// A sentence about what would go wrong after a restart with these files.
@@ -37,6 +41,7 @@ public final class PoolFileErrors {
         return ofRules(conf)
                 .map(error -> "refuse all clients after a restart: " + error)
                 .or(() -> ofTls(conf).map(error -> "offer no TLS after a restart: " + error))
+                .or(() -> ofKey().map(error -> "refuse logins after a restart: " + error))
                 .or(() -> ofCache(conf).map(error -> "return outdated rows: " + error))
                 .map(effect -> pool() + " would " + effect);
     }
@@ -88,6 +93,29 @@ public final class PoolFileErrors {
                 .findFirst()
                 .filter(_ -> hasCertificate(conf) && seesSameFiles())
                 .map(file -> file + " is missing, or its user may not read it");
+    }
+
+    /// One entry that cannot be decrypted among others is only outdated.
+    private Optional<String> ofKey() {
+        Optional<Path> file = settings.get().bridge().passwordFile();
+        Optional<Path> key =
+                ServiceHost.namedFile(process(), ServiceHost.KEY_OPTION)
+                        .map(Path::of)
+                        .or(() -> keyFile);
+        if (file.isEmpty() || key.isEmpty() || !seesSameFiles()) {
+            return Optional.empty();
+        }
+        try {
+            String text = ServiceTexts.text(file.get(), StandardCharsets.UTF_8).orElse("");
+            return new PoolPasswords(text, key).lacksKey()
+                    ? Optional.of(
+                            key.get()
+                                    + " is missing, unreadable or not the key of the entries in "
+                                    + file.get())
+                    : Optional.empty();
+        } catch (IOException _) {
+            return Optional.empty(); // The callers read that file too, and report the error.
+        }
     }
 
     Optional<String> ofCache(PgpoolConf conf) {

@@ -8,6 +8,7 @@ import java.security.SecureRandom;
 import java.text.Normalizer;
 import java.util.ArrayList;
 import java.util.Base64;
+import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -96,6 +97,13 @@ public record PoolPasswords(String text, Optional<Path> keyFile) {
     /// Whether a portable entry needs a key.
     static boolean isEncrypted(String entry) {
         return PASSWORDS.matcher(entry).results().anyMatch(field -> field.group(1).startsWith(AES));
+    }
+
+    /// Whether there are encrypted entries, and the key opens none of them.
+    boolean lacksKey() throws IOException {
+        Collection<String> entries = entries().values();
+        return entries.stream().anyMatch(entry -> entry.startsWith(UNUSABLE))
+                && entries.stream().noneMatch(entry -> entry.startsWith(AES));
     }
 
     /// The portable entries by user. Pgpool-II uses the first line of each.

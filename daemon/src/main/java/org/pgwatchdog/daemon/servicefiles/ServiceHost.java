@@ -34,6 +34,9 @@ public record ServiceHost(
     /// The option with which Pgpool-II reads another file than pool_hba.conf.
     static final String RULES_OPTION = "-a|--hba-file";
 
+    /// The same for `.pgpoolkey`.
+    static final String KEY_OPTION = "-k|--key-file";
+
     /// The reload of the daemon.
     public interface Reloader {
         /// What a reload with these settings would apply.

@@ -8,6 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -15,6 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.pgwatchdog.command.time.Waits;
 import org.pgwatchdog.daemon.wiring.PoolProgram;
+import org.pgwatchdog.session.PoolPassword;
 import org.pgwatchdog.session.testing.FreePorts;
 
 /// A real Pgpool-II starts with invalid rules or an unusable TLS key, and then refuses clients. `config restart` must not get that far.
@@ -120,6 +122,25 @@ class RestartObstaclesTest {
         Files.writeString(node.file("pool_hba.conf"), ServiceNode.RULES);
         Files.delete(node.file("server.key"));
         assertThat(obstacle()).contains("would offer no TLS", "server.key");
+        assertThatIOException().isThrownBy(() -> node.keeper.restart(false));
+    }
+
+    @Test
+    void poolIsNotStoppedWithoutTheKeyOfItsPasswords() throws IOException {
+        Files.writeString(node.file("key"), "the key\n");
+        var codec = new PoolPassword("", "", Optional.empty(), Optional.of(node.file("key")));
+        node.append("pool_passwd", "app:" + codec.encrypt("secret"));
+        node.append("pool_passwd", "outdated:AESIzlD2y7/y5p03NBNxW6Myg==");
+        startPool();
+        assertThat(obstacle()).isEmpty();
+        node.append("pgpool.conf", "child_life_time = 200");
+        assertThat(obstacle()).isEmpty();
+
+        Files.writeString(node.file("key"), "another key\n");
+        assertThat(obstacle()).contains("would refuse", node.file("key").toString());
+
+        Files.delete(node.file("key"));
+        assertThat(obstacle()).contains("would refuse", node.file("key").toString());
         assertThatIOException().isThrownBy(() -> node.keeper.restart(false));
     }
 
