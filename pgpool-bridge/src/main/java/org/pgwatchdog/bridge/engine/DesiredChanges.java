@@ -407,9 +407,21 @@ final class DesiredChanges {
     }
 
     /// Whether a backend that the pool has left out for a moment may come back by itself. Not where pgpool writes to all
-    /// backends, and has another one: it has missed what clients wrote meanwhile, and needs online recovery.
+    /// backends and has another one, or writes to another one instead: it has missed what clients wrote meanwhile.
     boolean mayBeGivenBack(int backend) {
-        return !state.settings().poolReplicates() || state.isOnlyAttached(backend);
+        return state.settings().poolReplicates()
+                ? state.isOnlyAttached(backend)
+                : !isReplacedBySubscriber(backend);
+    }
+
+    /// Whether this is the publisher, and the clients of the virtual IP write to a subscriber once the pool has left it out.
+    private boolean isReplacedBySubscriber(int backend) {
+        return state.settings().primaryReplica()
+                && !state.settings().streaming()
+                && state.leads()
+                && backend == state.backends().primary()
+                && !blackout.othersThan(backend).isEmpty()
+                && !blackout.isRecent();
     }
 
     private void decide(DesiredChange desired, boolean alive, String detail) {
