@@ -158,6 +158,26 @@ public final class Maintenance {
                         "this node could not apply the cluster's maintenance mode: " + failure);
             }
             lastFailure = failure;
+            if (on && states.stream().anyMatch(this::hasMissedBeginning)) {
+                includeReturnedNodes();
+            }
+        }
+    }
+
+    private boolean hasMissedBeginning(Reply state) {
+        return state.succeeded() && !state.busy() && state.bytes() <= generation;
+    }
+
+    /// The primary of this host is not fenced, and a node outside the mode could replace it with the vote of a witness. The caller holds
+    /// the lock, and the primary's node leaves the mode first, so this cannot undo the end of the mode.
+    private void includeReturnedNodes() {
+        if (!isOfThisBoot() || cluster.besidePrimary().stream().noneMatch(cluster::isLocal)) {
+            return;
+        }
+        for (NodeId id : cluster.nodes()) {
+            if (cluster.isReachable(id) && hasMissedBeginning(send(id, STATE))) {
+                Reply _ = send(id, new Request.BeginMaintenance(generation, false));
+            }
         }
     }
 

@@ -107,6 +107,24 @@ class MaintenanceTest {
     }
 
     @Test
+    void theNodeOfThePrimaryBringsAReturningNodeIntoTheMode() throws IOException {
+        Maintenance besidePrimary = boot(0);
+        assertThat(survivor.setEverywhere(false, false).succeeded()).isTrue();
+        running.remove(2);
+        assertThat(survivor.setEverywhere(true, true).succeeded()).isTrue();
+        Maintenance returned = boot(2);
+
+        survivor.compareWithOthers();
+        assertThat(returned.isOn()).as("only an unfenced primary needs that").isFalse();
+        besidePrimary.compareWithOthers();
+        assertThat(returned.isOn()).isTrue();
+
+        assertThat(survivor.setEverywhere(false, false).succeeded()).isTrue();
+        besidePrimary.compareWithOthers();
+        assertThat(returned.isOn()).isFalse();
+    }
+
+    @Test
     void theModeLastsAcrossABoot() throws IOException {
         assertThat(boot(0).isOn()).isTrue();
         assertThat(marker(0).isOfThisBoot()).isTrue();
