@@ -26,6 +26,9 @@ public final class CheckedChange {
     /// Pgpool-II starts all of its processes at once, so a mistyped number could exhaust every host.
     public static final int POOL_PROCESSES_MAX = 5001;
 
+    /// Each process of Pgpool-II allocates 2 kB for each entry in one piece, which fails at 1 GB.
+    private static final int RELATIONS_MAX = 100_000;
+
     /// Further differences are only counted.
     private static final int DIFFERENCES_MAX = 100;
 
@@ -206,6 +209,9 @@ public final class CheckedChange {
                         one.name().matches("num_init_children|reserved_connections|max_pool"))) {
             requireRoomForClients(conf);
         }
+        if (forPool.stream().anyMatch(one -> one.name().equals("relcache_size"))) {
+            requireRoomForRelations(conf);
+        }
         Optional<String> defect =
                 new PoolFileErrors(host.settings(), host.options().keyFile()).ofCache(conf);
         if (defect.isPresent()
@@ -224,6 +230,14 @@ public final class CheckedChange {
                     "num_init_children must be higher than reserved_connections and at most "
                             + POOL_PROCESSES_MAX
                             + ", and max_pool must be at least 1");
+        }
+    }
+
+    /// Pgpool-II accepts zero, and its processes then crash at their first lookup.
+    private static void requireRoomForRelations(PgpoolConf conf) throws IOException {
+        int size = number(conf, "relcache_size", 256);
+        if (size < 1 || size > RELATIONS_MAX) {
+            throw new IOException("relcache_size must be between 1 and " + RELATIONS_MAX);
         }
     }
 

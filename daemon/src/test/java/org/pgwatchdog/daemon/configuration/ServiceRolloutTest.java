@@ -120,6 +120,8 @@ class ServiceRolloutTest {
                             log_min_messages     | loud | Pgpool-II reports: invalid value
                             write_function_list  | ((   | invalid pattern
                             reserved_connections | 46   | must be higher than reserved_connections
+                            relcache_size        | 0    | must be between 1 and
+                            relcache_size        | 1000000 | must be between 1 and
                             replication_max_loss | much | is not valid
                             backend_weight5      | 2    | a backend that the cluster does not have
                     http_listen          | 0.0.0.0:5432 | port 5432 belongs to backend 0
