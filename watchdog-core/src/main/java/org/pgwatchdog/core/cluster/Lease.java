@@ -105,6 +105,10 @@ public final class Lease {
         resigned = false;
         nextBeacon = MonotonicTime.NEVER;
         recount();
+        if (questions.anyLongerThan(length())) {
+            // A pause has ended during the candidacy. The first beacon replaces the long promises.
+            shorten();
+        }
     }
 
     private void claim(long newTerm) {

@@ -45,6 +45,11 @@ final class LeaseQuestions implements Iterable<LeaseQuestions.Question> {
         return Optional.ofNullable(asked.peekLast()).map(question -> question.asked);
     }
 
+    /// Whether any question has asked for a longer lease than this.
+    boolean anyLongerThan(Duration length) {
+        return asked.stream().anyMatch(question -> question.length.compareTo(length) > 0);
+    }
+
     void clear() {
         asked.clear();
         beacon = Optional.empty();

@@ -252,6 +252,27 @@ final class HandOverTest {
         assertThat(has(resumed, Effect.Deescalate.class)).isTrue();
     }
 
+    /// The followers replace their long promises with the short ones of the first beacon.
+    @Test
+    void aSuccessorKeepsNoLongLeaseIfThePauseEndsDuringItsElection() {
+        SoloNode node = VoterTest.follower().keepingVotesWaiting();
+        node.happen(new Event.PauseRequested(1, true));
+        List<Effect> standing = node.hearInfo(71, grant(0, 6));
+        node.hear(2, node.idOf(2, PeerMessageType.STAND_FOR_COORDINATOR), PeerMessageType.ACCEPT);
+        assertThat(node.state()).isEqualTo(WatchdogState.STANDING_FOR_LEADER);
+
+        node.happen(new Event.PauseRequested(2, false));
+        for (Effect effect : standing) {
+            if (effect instanceof Effect.PersistVote(var record)) {
+                node.happen(new Event.VotePersisted(record, true, ""));
+            }
+        }
+
+        assertThat(node.state()).isEqualTo(WatchdogState.LEADER);
+        assertThat(node.snapshot().leaseRemaining().orElseThrow())
+                .isLessThanOrEqualTo(Duration.ofSeconds(2));
+    }
+
     @Test
     void aPauseWithoutTheWordOfAMajorityDoesNotProlongTheLease() {
         SoloNode node = LeaseTest.leader();
