@@ -19,6 +19,7 @@ import org.pgwatchdog.database.files.StartOverrides;
 import org.pgwatchdog.database.programs.ControlData;
 import org.pgwatchdog.database.timeline.TimelineFiles;
 import org.pgwatchdog.database.wal.FirstSegment;
+import org.pgwatchdog.database.wal.SegmentNames;
 import org.pgwatchdog.database.wal.SplitRecord;
 import org.pgwatchdog.database.wal.WalFiles;
 
@@ -108,6 +109,25 @@ record LaterTimelines(LocalServer server) implements TimelineFiles {
             ArchiveStatus status = new ArchiveStatus(server.data());
             status.exclude(Disk.name(first.get().file()));
             status.exclude(Disk.name(first.get().parent().file()));
+        }
+    }
+
+    @Override
+    public void restoreRenamedSegments(List<WalPosition> history) throws IOException {
+        DataDirectory data = server.data();
+        SegmentNames names = new WalFiles(data).names();
+        for (int index = 1; index < history.size(); index++) {
+            long number = history.get(index).offset() / names.size();
+            String name = names.name(history.get(index).timeline(), number);
+            Path file = data.path().resolve("pg_wal", name);
+            Path renamed = file.resolveSibling(name + ".partial");
+            if (history.get(index - 1).offset() / names.size() == number
+                    && Files.exists(renamed)
+                    && !Files.exists(file)) {
+                new ArchiveStatus(data).exclude(name);
+                // PostgreSQL would recycle a hard link as two segments.
+                Disk.copy(renamed, file);
+            }
         }
     }
 

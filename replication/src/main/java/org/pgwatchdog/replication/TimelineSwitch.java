@@ -32,15 +32,15 @@ final class TimelineSwitch {
     /// The server's state when [#repairFiles] last succeeded.
     private Report.State checkedIn = Report.State.UNKNOWN;
 
-    /// The timeline for which [#accountForSkippedIds] last succeeded.
-    private long accountedFor;
+    /// The timeline for which [#supplyEarlierTimelines] last succeeded.
+    private long suppliedFor;
 
     TimelineSwitch(ManagedServer database) {
         this.database = database;
     }
 
     /// Completes a partly received segment, with which the standby could not start. The files are read once in each state
-    /// of the server, and after that only while it knows a later timeline. A primary gets the history files that its standbys will request.
+    /// of the server, and after that only while it knows a later timeline. A primary gets the files that its standbys will request.
     void repairFiles(Report own) {
         boolean receivesNothing =
                 own.is(Report.State.CRASHED_STANDBY)
@@ -53,7 +53,7 @@ final class TimelineSwitch {
                 completeFirstSegments();
             }
             if (own.is(Report.State.PRIMARY) && database.local().isPresent()) {
-                accountForSkippedIds(own);
+                supplyEarlierTimelines(own);
             }
             checkedIn = own.state();
         } catch (StepFailure | IOException e) {
@@ -62,15 +62,17 @@ final class TimelineSwitch {
     }
 
     /// A WAL receiver fails unless the primary has a history file for every ID up to its own. PostgreSQL keeps none for the IDs that it has
-    /// skipped because the archive has them, and a standby does not read the archive until it has reached the new timeline.
-    private void accountForSkippedIds(Report primary) throws StepFailure, IOException {
+    /// skipped because the archive has them, and a standby does not read the archive until it has reached the new timeline. It also
+    /// fails if a promotion has renamed a segment that it needs.
+    private void supplyEarlierTimelines(Report primary) throws StepFailure, IOException {
         List<WalPosition> history = primary.details().history();
         long skipped = primary.timeline() - 1;
-        if (accountedFor != primary.timeline() && !history.isEmpty()) {
+        if (suppliedFor != primary.timeline() && !history.isEmpty()) {
             if (history.getLast().timeline() < skipped) {
                 database.server().reserveTimelines(history.getLast().timeline(), skipped);
             }
-            accountedFor = primary.timeline();
+            files().restoreRenamedSegments(history);
+            suppliedFor = primary.timeline();
         }
     }
 

@@ -153,6 +153,37 @@ final class ArchivedWalTest {
         }
     }
 
+    /// A WAL sender reads the end of timeline 1 from the file of timeline 2, which the second promotion renames to `*.partial`.
+    @Test
+    void aStandbyFollowsTwoPromotionsWithinOneSegment() throws Exception {
+        try (Faults faults = new Faults(new Trio(Faults.ARCHIVE))) {
+            Trio trio = faults.trio();
+            trio.sh("mkdir archive");
+            trio.form().sql(0, "SELECT pg_switch_wal(); INSERT INTO written VALUES (1)");
+            trio.awaitRows("1");
+            trio.stop(2, "fast");
+            trio.attached.remove(2);
+            trio.sql(0, "INSERT INTO written VALUES (2)");
+            faults.awaitReceipt(1);
+            trio.stop(0, "immediate");
+            faults.failOver(1, "1,2");
+            trio.awaitFollowing(0);
+            trio.sql(1, "INSERT INTO written VALUES (3)");
+            faults.awaitReceipt(0);
+            trio.stop(1, "immediate");
+            faults.failOver(0, "1,2,3");
+            assertThat(trio.report(0).details().history())
+                    .map(end -> end.offset() >> 20)
+                    .containsExactly(faults.flushed(0) >> 20, faults.flushed(0) >> 20);
+
+            trio.start(2);
+
+            trio.awaitRows("1,2,3");
+            assertThat(trio.sh("ls archive d0/pg_wal/archive_status"))
+                    .doesNotContainPattern("(?m)^00000002[0-9A-F]{16}(\\.ready)?$");
+        }
+    }
+
     /// pg_receivewal fills the rest of its segment with zeros.
     private static void commitBeyondTheArchive(Faults faults) throws Exception {
         Trio trio = faults.trio();

@@ -34,6 +34,10 @@ public interface TimelineFiles {
     /// Creates a missing first segment from that of the parent timeline, and keeps both out of the archive. No WAL receiver may be running.
     void createFirstSegment(long timeline, List<WalPosition> history) throws IOException;
 
+    /// Gives a primary with this history the segment of each ancestor that has begun and ended within one segment. A WAL sender reads the end of the
+    /// timeline before it from that file, but a promotion renames it to `*.partial` if WAL is archived. The copy is kept out of the archive.
+    void restoreRenamedSegments(List<WalPosition> history) throws IOException;
+
     /// Keeps the standby from streaming until it is given a source again. It requests a replication slot that no server has, so it still
     /// fetches the history files of its source. `primary-fence.sh` does the same before a start.
     void holdStreaming() throws IOException;

@@ -149,6 +149,11 @@ record SimFiles(SimPostgres server) implements ServerFiles, WalContents, Timelin
     }
 
     @Override
+    public void restoreRenamedSegments(List<WalPosition> history) {
+        // A simulated promotion renames no segment.
+    }
+
+    @Override
     public void holdStreaming() {
         server.holdStreaming();
         server.reload();
