@@ -458,6 +458,37 @@ class RewindTest {
         return trio.sql(0, query);
     }
 
+    /// `archive_timeout` and backups switch segments. The server then needs WAL up to the end of the segment, which is not written.
+    @Test
+    void aServerWhoseWalEndsWithASwitchIsRewoundUnlessThatRecordIsMissing() throws Exception {
+        try (Trio trio = new Trio().form()) {
+            trio.paused = true;
+            trio.sql(0, "CHECKPOINT; INSERT INTO written VALUES (1)");
+            cutOffWith(trio, "1", 1, 2);
+            String last =
+                    trio.sql(
+                                    0,
+                                    "SELECT pg_switch_wal(); INSERT INTO written VALUES (-1); SELECT pg_walfile_name(pg_switch_wal())")
+                            .lines()
+                            .toList()
+                            .getLast();
+            trio.stop(0, "immediate");
+            promote(trio, 1);
+            trio.server(0).start(false);
+            trio.until("the end of its recovery", () -> trio.report(0).answers());
+            trio.server(0).stop();
+            trio.sh("mv d0/pg_wal/%s last".formatted(last));
+            assertThat(refusal(trio, 0, true)).hasMessageContaining("to become consistent");
+            trio.sh("mv last d0/pg_wal/" + last);
+
+            trio.server(0).start(false);
+            trio.paused = false;
+
+            trio.awaitFollowing(0);
+            assertThat(trio.rows(0)).as(Trio.ROWS).isEqualTo("1");
+        }
+    }
+
     private static void moveConfigurationAsDebianDoes(Trio trio) throws Exception {
         trio.sh(
                 """

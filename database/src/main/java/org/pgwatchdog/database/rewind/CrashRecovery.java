@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.util.List;
 import java.util.Map;
-import java.util.OptionalLong;
 import java.util.regex.Pattern;
 import org.pgwatchdog.command.CommandOutcome;
 import org.pgwatchdog.command.files.DurableFiles;
@@ -20,6 +19,7 @@ import org.pgwatchdog.database.programs.PostgresPrograms;
 import org.pgwatchdog.database.programs.ServerSettings;
 import org.pgwatchdog.database.startup.KilledServer;
 import org.pgwatchdog.database.wal.WalFiles;
+import org.pgwatchdog.database.wal.WalInspection;
 
 /// Replays all WAL of a stopped server in single-user mode and ends it with a shutdown checkpoint. Blocks.
 ///
@@ -103,11 +103,24 @@ public record CrashRecovery(DataDirectory data, DetachedProgram program) {
                     "its data directory has a backup_label, so it must start as a standby first",
                     "");
         }
-        OptionalLong end = new WalFiles(data).end(needed.timeline());
-        if (end.orElse(0) < needed.offset()) {
+        if (!hasWalUpTo(needed)) {
             throw RewindRefusal.permanent(
                     "its WAL ends before " + needed + ", which it needs to become consistent", "");
         }
+    }
+
+    /// A WAL switch takes the rest of its segment without writing it, which only the records show.
+    private boolean hasWalUpTo(WalPosition needed) throws IOException {
+        WalFiles files = new WalFiles(data);
+        if (files.end(needed.timeline()).orElse(0) >= needed.offset()) {
+            return true;
+        }
+        WalInspection records = new WalInspection(files, "crash-recovery");
+        long checkpoint = data.control().checkpoint().offset();
+        return checkpoint < needed.offset()
+                && records.isReadable()
+                && files.newest(needed.timeline(), _ -> true).isPresent()
+                && records.isIntact(checkpoint, needed);
     }
 
     private List<String> arguments(PostgresPrograms programs) throws IOException {
