@@ -61,6 +61,8 @@ public final class LocalMember implements MemberNode {
     /// No cluster reaches this generation, and the record could not store one that is much later. Its terms are ignored.
     private static final long GENERATION_MAX = 900_000_000;
 
+    private static final String OTHER_CLUSTER = "it belongs to another cluster with the same key";
+
     private final Node node;
     private final MembersFile file;
     private final MemberFiles files;
@@ -225,14 +227,19 @@ public final class LocalMember implements MemberNode {
                     .orThrow()
                     .members();
         }
-        return askAsGuest(host, request).members();
+        MemberReply reply = askAsGuest(host, request);
+        if (new OtherClusters(own, id())
+                .hasAnswered(reply.members(), reply.hasOtherDatabaseThan(systemId()))) {
+            throw new IOException(OTHER_CLUSTER);
+        }
+        return reply.members();
     }
 
     @Override
     public Members membersOf(Member host) throws IOException {
         MemberReply reply = askAsGuest(host, MemberRequest.list());
         if (reply.hasOtherDatabaseThan(systemId())) {
-            throw new IOException("it belongs to another cluster with the same key");
+            throw new IOException(OTHER_CLUSTER);
         }
         return reply.members();
     }

@@ -47,13 +47,13 @@ public record MemberRequests(LocalMember local, Optional<MemberChanges> changes)
 
     /// Registers the handlers for other hosts.
     public void register(RequestChannel channel) {
-        local.node().peers().register(TYPE, (_, request) -> Optional.of(answer(request, false)));
+        local.node().peers().register(TYPE, (_, request) -> Optional.of(answer(request, true)));
         channel.answerGuestsBy(this::answerGuest);
     }
 
     private String answerGuest(String text) {
         try {
-            return OrderJson.text(answer(MemberRequest.CODEC.parser().parse(text), true));
+            return OrderJson.text(answer(MemberRequest.CODEC.parser().parse(text), false));
         } catch (IOException | IllegalArgumentException _) {
             return "";
         }
@@ -64,14 +64,14 @@ public record MemberRequests(LocalMember local, Optional<MemberChanges> changes)
         return request.kind() == MemberRequest.Kind.ADD
                         || request.kind() == MemberRequest.Kind.EXCHANGE
                 ? MemberReply.failed("this request needs the cluster's key")
-                : answer(request, true);
+                : answer(request, false);
     }
 
     private WatchdogSettings settings() {
         return local.node().settings().get();
     }
 
-    private MemberReply answer(MemberRequest request, boolean mayForward) {
+    private MemberReply answer(MemberRequest request, boolean isFromPeer) {
         try {
             MemberChanges members =
                     changes.orElseThrow(() ->
@@ -79,10 +79,10 @@ public record MemberRequests(LocalMember local, Optional<MemberChanges> changes)
                                     "this command needs a cluster with "
                                             + LocalMember.obstacle(settings()).orElse("a bridge")
                                             + "; see docs/operate/hosts-by-hand.md"));
-            if (isForLeader(request) && mayForward) {
+            if (isForLeader(request) && !isFromPeer) {
                 return local.node().peers().ask(leader(), TYPE, request);
             }
-            Outlook outlook = carryOut(request, members);
+            Outlook outlook = carryOut(request, members, isFromPeer);
             return new MemberReply(
                     "",
                     members.exchange(Members.NONE),
@@ -121,12 +121,13 @@ public record MemberRequests(LocalMember local, Optional<MemberChanges> changes)
                                 "the cluster has no leader with a quorum; see pgwatchdog status"));
     }
 
-    private Outlook carryOut(MemberRequest request, MemberChanges members) throws StepFailure {
+    private Outlook carryOut(MemberRequest request, MemberChanges members, boolean isFromPeer)
+            throws StepFailure {
         Set<Objection> overridden = Objection.named(request.overridden());
         List<String> consequences = List.of();
         switch (request.kind()) {
             case LIST -> {}
-            case EXCHANGE -> exchange(request, members);
+            case EXCHANGE -> exchange(request, members, isFromPeer);
             case ADD -> add(request.host(), request.site(), members);
             case SWITCH_SITE -> members.switchTo(request.site(), overridden);
             case CHECK_SWITCH_SITE ->
@@ -148,10 +149,12 @@ public record MemberRequests(LocalMember local, Optional<MemberChanges> changes)
         return Outlook.of(consequences);
     }
 
-    private void exchange(MemberRequest request, MemberChanges members) {
+    private void exchange(MemberRequest request, MemberChanges members, boolean isFromPeer) {
         Members theirs =
                 request.members().isEmpty() ? Members.NONE : MembersText.parse(request.members());
-        Members own = members.exchange(theirs);
+        var others = new OtherClusters(members.exchange(Members.NONE), local.id());
+        Members own =
+                members.exchange(!isFromPeer && others.mayHaveSent(theirs) ? Members.NONE : theirs);
         int sender = request.nodes().getFirst();
         boolean wasForcedOut =
                 own.supersedes(theirs)
