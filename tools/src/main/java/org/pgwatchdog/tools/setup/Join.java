@@ -30,7 +30,8 @@ record Join(
 
     /// The name under which the members will know this host.
     String name() throws SetupRefusal {
-        return former.isPresent() ? former.get().name() : sponsor.nameOf(host, request);
+        Optional<String> kept = former.flatMap(rejoin -> rejoin.keptName(request.nodeId()));
+        return kept.isPresent() ? kept.get() : sponsor.nameOf(host, request);
     }
 
     /// Returns the place that this host would get, unless it cannot join as it is.

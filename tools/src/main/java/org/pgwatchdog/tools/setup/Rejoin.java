@@ -15,12 +15,14 @@ import org.pgwatchdog.bridge.conf.ConfEdit;
 import org.pgwatchdog.bridge.conf.SettingsResult;
 import org.pgwatchdog.bridge.conf.StandardFiles;
 import org.pgwatchdog.bridge.conf.WatchdogSettings;
+import org.pgwatchdog.daemon.hosts.HostList;
 import org.pgwatchdog.daemon.members.LocalMember;
 import org.pgwatchdog.daemon.members.MemberLines;
 import org.pgwatchdog.daemon.members.MembersFile;
 import org.pgwatchdog.daemon.placement.LocalServers;
 import org.pgwatchdog.daemon.servicefiles.Inheritance;
 import org.pgwatchdog.daemon.servicefiles.PoolHba;
+import org.pgwatchdog.daemon.wiring.OwnAddress;
 import org.pgwatchdog.database.LocalServer;
 import org.pgwatchdog.database.PrimaryFence;
 import org.pgwatchdog.replication.membership.Member;
@@ -44,8 +46,16 @@ record Rejoin(Configuration conf, WatchdogSettings settings) {
                 : Optional.empty();
     }
 
-    String name() {
-        return settings.cluster().localAddress().host();
+    /// Its former name; empty if `--node-id` gives another one, or if the host has lost the address of that name.
+    Optional<String> keptName(Optional<String> nodeId) {
+        String name = settings.cluster().localAddress().host();
+        boolean isRenamed =
+                nodeId.filter(text ->
+                                HostList.number(text).isEmpty() && !text.equalsIgnoreCase(name))
+                        .isPresent();
+        boolean isReachable =
+                settings.peers().listenAddress().isPresent() || OwnAddress.isHere(name);
+        return Optional.of(name).filter(_ -> isReachable && !isRenamed);
     }
 
     /// Empty unless this host is one of these members. It is none if it has left their history, as by a forced change of its own.
@@ -108,7 +118,7 @@ record Rejoin(Configuration conf, WatchdogSettings settings) {
         var own = new OwnFile(conf, Objects.requireNonNull(contents.get(conf.presentOwn())));
         List<String> notes = new ArrayList<>();
         conf.inherited().addTo(own, conf);
-        new VipLines(conf, host, notes).addTo(own, request, name());
+        new VipLines(conf, host, notes).addTo(own, request, admission.own().host());
         contents.put(conf.presentOwn(), own.content());
         var pool =
                 new ConfEdit(

@@ -96,6 +96,27 @@ final class JoiningHostTest {
         }
     }
 
+    /// Under an address that it has lost, the host would never finish joining.
+    @Test
+    void aFormerMemberKeepsItsNameUnlessItHasMovedOrIsRenamed() throws Exception {
+        Rejoin former = formerMember("127.0.0.1", "");
+
+        assertThat(former.keptName(Optional.empty())).hasValue("127.0.0.1");
+        assertThat(former.keptName(Optional.of("2"))).hasValue("127.0.0.1");
+        assertThat(former.keptName(Optional.of("pg4"))).isEmpty();
+        assertThat(formerMember("192.0.2.14", "").keptName(Optional.empty())).isEmpty();
+        assertThat(
+                        formerMember("192.0.2.14", "wd_listen_address = '127.0.0.1'\n")
+                                .keptName(Optional.of("192.0.2.14")))
+                .hasValue("192.0.2.14");
+    }
+
+    private Rejoin formerMember(String name, String more) throws Exception {
+        WatchdogSettings settings =
+                load(configurationText(directory, 5432).replace("127.0.0.1", name) + more);
+        return new Rejoin(configuration(), settings);
+    }
+
     private static PostgresServer serverOfACluster() throws Exception {
         PostgresServer server = PostgresServer.startHere();
         String owner = Files.getOwner(server.dataDirectory()).getName();
@@ -160,6 +181,10 @@ final class JoiningHostTest {
     }
 
     private WatchdogSettings settings(PostgresServer server) throws Exception {
+        return load(configurationText(server.dataDirectory(), server.port()));
+    }
+
+    private String configurationText(Path data, int port) {
         var text =
                 new StringBuilder(
                         """
@@ -172,7 +197,7 @@ final class JoiningHostTest {
                         state_dir = '%s'
                         backend_data_directory2 = '%s'
                         """
-                                .formatted(directory, server.dataDirectory()));
+                                .formatted(directory, data));
         for (Member member : admission(TWO, "").members().all()) {
             text.append(
                     """
@@ -182,8 +207,12 @@ final class JoiningHostTest {
                     backend_hostname%1$d = '%2$s'
                     backend_port%1$d = %3$d
                     """
-                            .formatted(member.id(), member.host(), server.port()));
+                            .formatted(member.id(), member.host(), port));
         }
+        return text.toString();
+    }
+
+    private WatchdogSettings load(String text) throws Exception {
         Path file = Files.writeString(directory.resolve("pgpool.conf"), text);
         return switch (WatchdogSettings.load(List.of(file), OptionalInt.of(2))) {
             case SettingsResult.Loaded(var settings, _) -> settings;
