@@ -131,10 +131,14 @@ public final class EscalationSequence {
         return done ? outcome : outcome.noting(onDown.key() + " failed");
     }
 
-    /// Restores the virtual IP, without the command, after it vanished while this node holds it.
+    /// Restores the virtual IP after it may have vanished while this node holds it. `wd_escalation_command` runs only if nothing
+    /// else moves an address, and the `wd_de_escalation_command` of a former leader may have undone it.
     ///
     /// @param lease empty if the lease has ended
     public VipOutcome reassert(Duration limit, Supplier<Optional<VipLease>> lease) {
+        if (vip instanceof NoVirtualIp && !onDown.isEmpty()) {
+            return up(limit, lease);
+        }
         return lease.get().map(rest -> vip.reassert(limit, rest)).orElse(LEASE_OVER);
     }
 

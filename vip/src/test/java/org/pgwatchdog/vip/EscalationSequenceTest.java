@@ -104,6 +104,17 @@ class EscalationSequenceTest {
         assertThat(vip.isHeld()).isFalse();
     }
 
+    @Test
+    void anAddressThatOnlyTheCommandsMoveIsRestoredByTheEscalationCommand() throws Exception {
+        Path log = Files.createFile(directory.resolve("log"));
+        String up = "echo up >> '" + log + "'";
+
+        assertThat(sequence(up, "").reassert(LIMIT, UNLIMITED).succeeded()).isTrue();
+        assertThat(log).as("no command can have undone it").isEmptyFile();
+        assertThat(sequence(up, "true").reassert(LIMIT, UNLIMITED).succeeded()).isTrue();
+        await().untilAsserted(() -> assertThat(log).hasContent("up"));
+    }
+
     private EscalationSequence sequence(String up, String down) {
         return new EscalationSequence(
                 new EscalationCommand("wd_escalation_command", up, runner),

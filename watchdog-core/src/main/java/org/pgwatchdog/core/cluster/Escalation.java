@@ -26,6 +26,7 @@ public final class Escalation extends AddressMachine {
     private static final Duration NEIGHBOURS_PATIENCE = Duration.ofMillis(100);
 
     private final ClusterState cluster;
+    private final FormerLeaders formerLeaders = new FormerLeaders();
     private int roundsInVain;
     private boolean toldThatNobodyCan;
     private long preparations;
@@ -43,6 +44,9 @@ public final class Escalation extends AddressMachine {
 
     /// True while the VIP is here that the last process has left, and nothing drops it if this process is killed.
     private boolean unguarded;
+
+    /// Whether a former leader has finished its de-escalation since this node's escalation began.
+    private boolean mayBeUndone;
 
     Escalation(ClusterState cluster) {
         this.cluster = cluster;
@@ -219,6 +223,20 @@ public final class Escalation extends AddressMachine {
         }
         attempts = 0;
         raiseAgain();
+    }
+
+    /// Raises the VIP again if a former leader may have undone the escalation. Without `delegate_ip`, the operator's commands
+    /// can be all that moves an address, and no monitor would notice its loss. Called in each step.
+    public void repeatIfUndone() {
+        if (!cluster.config().delegateIp().isEmpty()) {
+            return;
+        }
+        mayBeUndone |= formerLeaders.hasOneReleased(cluster.remotes());
+        if (mayBeUndone && phase() == VipPhase.ESCALATED && mayRaise()) {
+            mayBeUndone = false;
+            attempts = 0;
+            raise(false);
+        }
     }
 
     /// Handles the driver's answer to a raise.
@@ -403,6 +421,8 @@ public final class Escalation extends AddressMachine {
         // If nothing has moved, the escalation command does not run again.
         boolean moves = !isInherited();
         endWaiting();
+        var _ = formerLeaders.hasOneReleased(cluster.remotes());
+        mayBeUndone = false;
         raise(moves);
     }
 

@@ -44,8 +44,8 @@ public sealed interface Effect {
     /// Drop the VIP: run the de-escalation command, then remove the address. Ends with `DeescalationEnded`.
     record Deescalate(long ticket) implements Effect {}
 
-    /// Add the address again without the escalation command, because it vanished while this node holds the VIP. Ends
-    /// with `EscalationEnded`.
+    /// Add the address again without the escalation command, because it may have vanished while this node holds the VIP.
+    /// A driver whose address is moved only by that command runs it. Ends with `EscalationEnded`.
     record ReassertVip(long ticket) implements Effect {}
 
     /// The VIP may stay on this host until `until` at the latest, even if this process no longer runs. Applies to the

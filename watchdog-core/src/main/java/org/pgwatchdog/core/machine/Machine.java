@@ -212,6 +212,7 @@ public final class Machine {
         deliver(new Signal.Beat());
         drain();
         keepLease();
+        cluster.escalation().repeatIfUndone();
         cluster.guard().tick();
         cluster.witness().tick();
         nextBeat = cluster.now().plus(HOUSEKEEPING_BEAT);
