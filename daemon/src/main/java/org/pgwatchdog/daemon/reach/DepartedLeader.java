@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 import org.pgwatchdog.command.time.TimeLimit;
+import org.pgwatchdog.command.time.Waits;
 import org.pgwatchdog.core.model.Durations;
 import org.pgwatchdog.core.model.NodeSnapshot;
 import org.pgwatchdog.core.model.WatchdogState;
@@ -23,7 +24,12 @@ final class DepartedLeader {
     /// address. In a migration, pgwatchdog then starts on that host and removes it, which can take eight seconds on a busy host.
     static final Duration RELEASE_MAX = Duration.ofSeconds(15);
 
+    /// How long a takeover waits for a `wd_de_escalation_command` whose effect cannot be observed. Such a command has about as much
+    /// time before a built-in watchdog takes over.
+    static final Duration DE_ESCALATION_MAX = Duration.ofSeconds(7);
+
     private final Optional<Inet4Address> vip;
+    private final boolean hasDeEscalationCommand;
     private final Supplier<List<NodeSnapshot>> nodes;
     private final Probe probe;
 
@@ -34,8 +40,13 @@ final class DepartedLeader {
     }
 
     /// @param vip empty if ARP cannot tell where the address is
-    DepartedLeader(Optional<Inet4Address> vip, Supplier<List<NodeSnapshot>> nodes, Probe probe) {
+    DepartedLeader(
+            Optional<Inet4Address> vip,
+            boolean hasDeEscalationCommand,
+            Supplier<List<NodeSnapshot>> nodes,
+            Probe probe) {
         this.vip = vip;
+        this.hasDeEscalationCommand = hasDeEscalationCommand;
         this.nodes = nodes;
         this.probe = probe;
     }
@@ -44,6 +55,7 @@ final class DepartedLeader {
     /// probe unless a built-in watchdog has just announced its shutdown.
     void awaitRelease(Duration limit) {
         if (vip.isEmpty()) {
+            awaitDeEscalation(limit);
             return;
         }
         Duration rest = RELEASE_MAX.minus(sinceShutdown().orElse(RELEASE_MAX));
@@ -60,6 +72,17 @@ final class DepartedLeader {
             }
         } catch (IOException failed) {
             LOG.debug("the release of the virtual IP cannot be checked: {}", failed.getMessage());
+        }
+    }
+
+    private void awaitDeEscalation(Duration limit) {
+        if (!hasDeEscalationCommand) {
+            return;
+        }
+        Duration rest = DE_ESCALATION_MAX.minus(sinceShutdown().orElse(DE_ESCALATION_MAX));
+        if (rest.isPositive()) {
+            LOG.info("waiting for the wd_de_escalation_command of the built-in watchdog");
+            boolean _ = Waits.sleep(Durations.shorter(rest, limit));
         }
     }
 

@@ -58,6 +58,7 @@ public final class Reachability implements AutoCloseable {
         this.departedLeader =
                 new DepartedLeader(
                         DuplicateAddressWatch.addressOf(settings),
+                        !settings.vip().deEscalationCommand().isBlank(),
                         () -> node.snapshot().map(ClusterSnapshot::nodes).orElse(List.of()),
                         ArpProbe::isAnswered);
         List<VipEndpoint> endpoints = VipEndpoint.of(settings);

@@ -57,26 +57,49 @@ class DepartedLeaderTest {
         assertThat(probes).isZero();
     }
 
+    @Test
+    void withoutAnAddressToProbeATakeoverWaitsOnlyForADeEscalationCommand() {
+        Duration rest = Duration.ofMillis(300);
+        Duration ago = DepartedLeader.DE_ESCALATION_MAX.minus(rest);
+        Duration longWait = DepartedLeader.DE_ESCALATION_MAX.dividedBy(2);
+
+        assertThat(waitWithoutAddress(true, Kind.NATIVE, ago)).isBetween(rest, longWait);
+        assertThat(waitWithoutAddress(false, Kind.NATIVE, Duration.ZERO)).isLessThan(longWait);
+        assertThat(waitWithoutAddress(true, Kind.PGWATCHDOG, Duration.ZERO)).isLessThan(longWait);
+    }
+
+    private static Duration waitWithoutAddress(boolean hasCommand, Kind kind, Duration inState) {
+        NodeSnapshot node = node(kind, WatchdogState.SHUTDOWN, inState);
+        long start = System.nanoTime();
+        new DepartedLeader(Optional.empty(), hasCommand, () -> List.of(node), _ -> false)
+                .awaitRelease(MINUTE);
+        return Duration.ofNanos(System.nanoTime() - start);
+    }
+
+    private static NodeSnapshot node(Kind kind, WatchdogState state, Duration inState) {
+        return new NodeSnapshot(
+                new NodeAddress(NodeId.of(1), "203.0.113.1", 9000, 9999),
+                state,
+                inState,
+                MembershipStatus.MEMBER,
+                "",
+                "",
+                1,
+                Optional.empty(),
+                Optional.empty(),
+                kind,
+                "",
+                true,
+                false,
+                false);
+    }
+
     private void await(
             Kind kind, WatchdogState state, Duration inState, long answers, Duration limit) {
-        var node =
-                new NodeSnapshot(
-                        new NodeAddress(NodeId.of(1), "203.0.113.1", 9000, 9999),
-                        state,
-                        inState,
-                        MembershipStatus.MEMBER,
-                        "",
-                        "",
-                        1,
-                        Optional.empty(),
-                        Optional.empty(),
-                        kind,
-                        "",
-                        true,
-                        false,
-                        false);
+        NodeSnapshot node = node(kind, state, inState);
         new DepartedLeader(
                         Optional.of(Inet4Address.ofLiteral("203.0.113.10")),
+                        false,
                         () -> List.of(node),
                         _ -> probes++ < answers)
                 .awaitRelease(limit);
