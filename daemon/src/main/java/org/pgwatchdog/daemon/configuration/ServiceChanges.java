@@ -151,11 +151,7 @@ final class ServiceChanges {
     }
 
     private boolean usesPoolRules() {
-        boolean isEnabled =
-                texts.pool()
-                        .value("enable_pool_hba")
-                        .filter(value -> !PgpoolConf.isOff(value))
-                        .isPresent();
+        boolean isEnabled = texts.pool().isOn("enable_pool_hba", false);
         if (!isEnabled) {
             warnings.add("pool_hba.conf is left as it is, because enable_pool_hba is off");
         }

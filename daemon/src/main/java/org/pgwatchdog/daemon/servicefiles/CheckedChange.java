@@ -179,7 +179,7 @@ public final class CheckedChange {
         texts.passwords().requireChangeable(encrypts);
         // Up to 4.3.12, 4.4.9 and 4.5.4, a reload opens that file again only with enable_pool_hba.
         Path file = host.settings().get().bridge().passwordFile().orElseThrow();
-        if (texts.pool().value("enable_pool_hba").map(PgpoolConf::isOff).orElse(true)
+        if (!texts.pool().isOn("enable_pool_hba", false)
                 && host.traces().readsPredecessorOf(file)) {
             throw new IOException(
                     file
