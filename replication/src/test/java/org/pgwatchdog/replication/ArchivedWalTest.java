@@ -12,7 +12,6 @@ import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.pgwatchdog.database.ConfigurationFiles;
 import org.pgwatchdog.database.Upstream;
-import org.pgwatchdog.replication.rules.Report;
 
 /// The archive delivers a segment that is shorter than a standby's own, or that continues beyond the switch point.
 @Execution(ExecutionMode.CONCURRENT)
@@ -103,13 +102,7 @@ final class ArchivedWalTest {
 
             trio.failOver(1);
 
-            trio.until(
-                    "a primary",
-                    () ->
-                            trio.report(1).is(Report.State.PRIMARY)
-                                    || trio.report(2).is(Report.State.PRIMARY));
-            trio.primary = trio.report(1).is(Report.State.PRIMARY) ? 1 : 2;
-            int standby = 3 - trio.primary;
+            int standby = trio.awaitEitherSuccessor();
             trio.awaitFollowing(standby);
             trio.sql(trio.primary, "INSERT INTO written VALUES (2)");
             trio.until(Trio.ROWS, () -> trio.rows(standby).equals("1,2"));

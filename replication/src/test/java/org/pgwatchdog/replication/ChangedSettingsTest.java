@@ -156,13 +156,7 @@ class ChangedSettingsTest {
 
             trio.failOver(1);
 
-            trio.until(
-                    "a primary",
-                    () ->
-                            trio.report(1).is(Report.State.PRIMARY)
-                                    || trio.report(2).is(Report.State.PRIMARY));
-            trio.primary = trio.report(1).is(Report.State.PRIMARY) ? 1 : 2;
-            int standby = 3 - trio.primary;
+            int standby = trio.awaitEitherSuccessor();
             trio.awaitFollowing(standby);
             assertThat(trio.report(standby).has(Details.Flag.RESTORE_HANGS)).isFalse();
             assertThat(trio.events)

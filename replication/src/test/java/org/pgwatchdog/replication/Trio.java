@@ -406,6 +406,15 @@ final class Trio implements AutoCloseable {
         sql(id, "SELECT txid_current(); CHECKPOINT");
     }
 
+    /// Waits until backend 1 or 2 is the primary, and returns the other one.
+    int awaitEitherSuccessor() {
+        until(
+                "a primary",
+                () -> report(1).is(Report.State.PRIMARY) || report(2).is(Report.State.PRIMARY));
+        primary = report(1).is(Report.State.PRIMARY) ? 1 : 2;
+        return 3 - primary;
+    }
+
     void until(String what, Callable<Boolean> condition) {
         try {
             await().atMost(PATIENCE).pollInterval(Duration.ofMillis(200)).until(condition);
