@@ -10,6 +10,7 @@ import org.pgwatchdog.command.time.Waits;
 import org.pgwatchdog.database.Upstream;
 import org.pgwatchdog.database.WalPosition;
 import org.pgwatchdog.replication.order.Request;
+import org.pgwatchdog.replication.report.Outage;
 import org.pgwatchdog.replication.report.ReplayTime;
 import org.pgwatchdog.replication.report.WalEnd;
 import org.pgwatchdog.replication.rules.ClusterView;
@@ -441,10 +442,14 @@ final class StandbyActions {
     /// could deliver the later segment of that timeline too. The next [Upkeep.Step#FOLLOW] lets it stream again.
     void holdIfRecordIsSplit(Basis basis) {
         Report own = basis.own();
+        // Only SQL would show that a starting server has no source.
+        boolean hasSource =
+                own.receiver().managed()
+                        || (own.is(Report.State.STARTING) && Outage.mayStreamWithoutSql(own));
         boolean mayConnect =
                 own.is(Report.State.CRASHED_STANDBY)
                         ? !own.has(Flag.ISOLATED)
-                        : own.receiver().managed() && !basis.primary().is(Report.State.PRIMARY);
+                        : hasSource && !basis.primary().is(Report.State.PRIMARY);
         if (own.has(Flag.SPLIT_RECORD) && mayConnect) {
             try {
                 unlessOutdated(

@@ -180,6 +180,24 @@ final class WorkloadScenariosTest extends ScenarioFixture {
         assertThat(record().standbys()).containsExactlyInAnyOrder(b.id, c.id);
     }
 
+    /// The daemon of C is not running when A is promoted again.
+    @Test
+    void aStandbyThatAcceptsNoConnectionsDoesNotReconnectWithASplitRecord() {
+        reveals(
+                Mutant.RECONNECTS_WITH_A_SPLIT_RECORD,
+                () -> {
+                    restartDuringSubtransactions(c);
+                    splitRecord();
+                    Stream.of(a, b).forEach(world.faults::powerOff);
+                    run.pass(10_000);
+                    c.host.killDaemon();
+                    Stream.of(a, b).forEach(world.faults::powerOn);
+                    await(a::isPrimary);
+                    run.pass(20_000);
+                    world.faults.powerOn(c);
+                });
+    }
+
     @Test
     void aStandbyThatAcceptsNoConnectionsIsCompared() {
         reveals(
