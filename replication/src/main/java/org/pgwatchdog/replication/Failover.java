@@ -4,9 +4,11 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.SequencedSet;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -64,7 +66,7 @@ final class Failover {
     private final boolean mayAttach;
     private final boolean unfenced;
     private final PromotionLog log;
-    private final List<String> notes = new ArrayList<>();
+    private final SequencedSet<String> notes = new LinkedHashSet<>();
 
     /// The backends whose nodes this node has heard during this failover.
     private final Set<Integer> alive = new HashSet<>();
@@ -375,6 +377,10 @@ final class Failover {
 
     private void promote(int backend) {
         Report successor = WalEnd.replayable(Objects.requireNonNull(reports.get(backend)));
+        if (hasOvertaken(suspendArchives(backend), successor)) {
+            lookAgain();
+            return;
+        }
         // A forced failover may be unable to read the record, and must still not reuse its
         // timeline.
         FullRecord latest = record.base().isUnknown() ? databases.records().known() : record;
@@ -397,11 +403,15 @@ final class Failover {
             lookAgain();
             return;
         }
+        orderPromotion(backend, choice, highest);
+    }
 
+    /// @param highest the highest timeline ID that another server may have used
+    private void orderPromotion(int backend, Choice choice, long highest) {
+        Report successor = choice.successor();
         promoted = true;
         log.promoting(successor, reports, succession.lossBytes(), succession.keepsAllCommits());
         databases.noteTimeline(backend, Math.max(successor.timeline(), highest) + 1);
-        suspendArchives(backend);
         if (!heard(
                 send(
                         new Request.Promote(backend, (int) highest).order(),
@@ -421,7 +431,9 @@ final class Failover {
 
     /// A standby that follows a new timeline through the archive removes its own WAL after the switch point. One that cannot
     /// be kept from doing so is treated like an unreachable standby: it does not prevent the promotion.
-    private void suspendArchives(int successor) {
+    ///
+    /// @return the new reports of the standbys that have stopped reading the archive
+    private List<Report> suspendArchives(int successor) {
         List<Integer> others =
                 reports.values().stream()
                         .filter(one ->
@@ -430,11 +442,14 @@ final class Failover {
                                         && (one.has(Details.Flag.USES_ARCHIVE) || !one.answers()))
                         .map(Report::backend)
                         .toList();
+        List<Report> suspended = new ArrayList<>();
         ClusterServers.awaitAll(
                         databases.postAll(others, Request.CutOff::new, new Terms(epoch, 0, true)),
                         Order.Kind.LOOK.limit())
                 .forEach((id, reply) -> {
-                    if (!reply.succeeded()) {
+                    if (reply.succeeded()) {
+                        suspended.add(reply.report());
+                    } else {
                         notes.add(
                                 "backend "
                                         + id
@@ -443,6 +458,19 @@ final class Failover {
                                         + ")");
                     }
                 });
+        return suspended;
+    }
+
+    /// Whether one of these standbys has restored WAL from the archive since the comparison, and is now ahead of the successor. It could
+    /// not follow that successor, and its additional commits would be taken for acknowledged ones.
+    private boolean hasOvertaken(List<Report> standbys, Report successor) {
+        return standbys.stream()
+                .filter(now -> now.timeline() > 0 && !WalEnd.isUnknown(now))
+                .anyMatch(now ->
+                        !WalEnd.hasRecordsOf(successor, now)
+                                && WalEnd.hasRecordsOf(
+                                        successor,
+                                        Objects.requireNonNull(reports.get(now.backend()))));
     }
 
     /// Stores the successor in the cluster record. This fails if the old primary has changed its synchronous standbys

@@ -258,6 +258,8 @@ final class Mutations {
                                     Mutations::keepLaterTimeline));
             case RESTORES_BEFORE_THE_NEW_TIMELINE ->
                     List.of(skipping("ManagedServer.suspendArchive"));
+            case IGNORES_WAL_RESTORED_AFTER_THE_COMPARISON ->
+                    List.of(returning("Failover.hasOvertaken", false));
             case COMPARES_ONLY_SERVERS_THAT_ANSWER ->
                     List.of(returning("SilentStandby.cutOff", false));
             case REQUIRES_UNCONFIRMED_WAL ->

@@ -42,7 +42,7 @@ final class Observer {
                                 call.change(
                                         Boolean.class,
                                         supported -> supported && !call.daemon.world.lacksEpochs)),
-                Hook.before("Failover.suspendArchives", Observer::promotionOrdered),
+                Hook.before("Failover.orderPromotion", Observer::promotionOrdered),
                 Hook.after("rules.Upkeep.next", Observer::upkeepStep),
                 Hook.after("rules.SynchronousSet.next", Observer::synchronousStep));
     }

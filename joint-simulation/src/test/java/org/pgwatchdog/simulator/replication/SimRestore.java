@@ -21,6 +21,9 @@ final class SimRestore {
     /// The segment that the startup process is reading.
     private long open = -1;
 
+    /// Whether the archive is unreachable from this host.
+    boolean fails;
+
     /// @param guards whether the command is followed by `pgwatchdog.restore.sh`
     /// @param suspends whether the command is empty
     private record Lines(boolean guards, boolean suspends) {
@@ -85,7 +88,7 @@ final class SimRestore {
         long number =
                 (atEnd && server.replayed == server.end ? server.tail.end() : server.replayed)
                         / SEGMENT;
-        if ((number != open || atEnd) && !server.streams() && isInUse()) {
+        if ((number != open || atEnd) && !server.streams() && isInUse() && !fails) {
             find(number).ifPresent(this::install);
         }
         open = number;

@@ -163,6 +163,28 @@ final class WorkloadScenariosTest extends ScenarioFixture {
         reveals(Mutant.RESTORES_BEFORE_THE_NEW_TIMELINE, scenario);
     }
 
+    /// B cannot read the archive, and fetches WAL from the detached C while that standby goes on restoring more.
+    @Test
+    void aStandbyThatRestoresWalDuringTheFailoverCanFollowTheSuccessor() {
+        hasArchive = true;
+        reveals(
+                Mutant.IGNORES_WAL_RESTORED_AFTER_THE_COMPARISON,
+                () -> {
+                    world.cluster.detach(c.id);
+                    run.pass(100);
+                    stall(1000, b, c);
+                    a.write(400);
+                    a.switchWal();
+                    world.archive.archiveFrom(a);
+                    b.restoreCommand.fails = true;
+                    world.faults.powerOff(a);
+                    c.disconnect();
+                    awaitService();
+                    await(() -> c.streamsFrom(b.id));
+                    assertNoRewind();
+                });
+    }
+
     private void openSubtransactions() {
         a.branch.openSubtransactions(a.end);
         run.pass(2000);
