@@ -131,14 +131,15 @@ class MembersIT {
     private static void restartAllAtOnce(ChangingCluster cluster) {
         int primary = cluster.awaitSound();
         String session = openSession(cluster.hosts, primary);
-        var _ =
-                Task.each(
-                        "upgrade",
-                        cluster.members(),
-                        3,
-                        host -> cluster.hosts.type(host, "dpkg -i pgwatchdog_*.deb"));
+        var _ = Task.each("upgrade", cluster.members(), 3, host -> upgrade(cluster.hosts, host));
         assertThat(cluster.awaitSound()).isEqualTo(primary);
         assertThat(cluster.hosts.sql(primary, SESSION)).isEqualTo(session);
+    }
+
+    private static String upgrade(InstalledCluster hosts, int host) {
+        try (var _ = hosts.machine(host).prioritizeDaemon()) {
+            return hosts.type(host, "dpkg -i pgwatchdog_*.deb");
+        }
     }
 
     /// The lost hosts return one by one.
