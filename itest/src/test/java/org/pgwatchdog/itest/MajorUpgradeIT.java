@@ -113,11 +113,27 @@ class MajorUpgradeIT extends ProcedureScenario {
     @Order(3)
     void clusterReturnsToVersion15() {
         cluster.sh(2, "pg_dropcluster --stop 18 subscriber");
+        if (cluster.primary() == 0) {
+            cluster.sh(0, "pgwatchdog database switchover");
+        }
+        int moved = cluster.primary();
+        List<Integer> standbys = standbys();
         cluster.type(0, PAGE, "suspend failover.");
-        typeOnAll(PAGE, "remove the new server.");
+        // The cluster detaches the primary only while a standby still answers.
+        cluster.type(moved, PAGE, "remove the new server.");
+        cluster.awaitStatus(status -> status.matches("(?s).*\n" + moved + " +pg\\d:5432 +down .*"));
+        standbys.forEach(id -> cluster.type(id, PAGE, "remove the new server."));
         client.forget(client.acknowledged().stream().skip(rowsOfVersion15).toList());
         typeOnAll(PAGE, "start the old server.");
-        cluster.type(0, PAGE, "resume failover.");
+        assertThat(
+                        cluster.type(
+                                0,
+                                "! "
+                                        + new ManualPage(PAGE)
+                                                .linesAfter("resume failover.")
+                                                .getFirst()))
+                .contains("another system identifier");
+        cluster.type(0, PAGE, "The example is for `pg1`.");
         cluster.awaitCluster(0);
         for (int id : cluster.backends()) {
             assertThat(cluster.sql(id, "SHOW server_version")).startsWith("15.");

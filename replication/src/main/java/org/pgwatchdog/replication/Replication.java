@@ -490,7 +490,10 @@ public final class Replication implements AutoCloseable {
                         && reports.stream().noneMatch(one -> one.is(Report.State.PRIMARY))
                         && reports.stream()
                                 .anyMatch(one -> one.answers() && earlier.bound().isReachedBy(one));
-        return catchesUp ? Optional.empty() : MaintenanceMode.objectionToEnding(reports);
+        return catchesUp
+                ? Optional.empty()
+                : MaintenanceMode.objectionToEnding(reports)
+                        .or(() -> MaintenanceMode.objectionToNewPrimary(earlier, reports));
     }
 
     /// Why the leader has promoted no standby although there is no primary; empty if it gives no reason within a second.

@@ -82,6 +82,27 @@ public final class MaintenanceMode {
                                 + " run as primaries. Stop all but one of them, or add --force");
     }
 
+    /// Why the cluster would stop a server that the operator has made the primary; empty if there is no such server. Only for pgwatchdog's
+    /// own modules.
+    ///
+    /// @param record a version that is older than the reports
+    public static Optional<String> objectionToNewPrimary(
+            ClusterRecord record, Collection<Report> reports) {
+        return reports.stream()
+                .filter(one -> one.is(State.PRIMARY) && one.backend() != record.primary())
+                .filter(one -> record.isInUse() && !record.bound().isReachedBy(one))
+                .findFirst()
+                .map(one -> whyRejected(record, one));
+    }
+
+    private static String whyRejected(ClusterRecord record, Report primary) {
+        String text =
+                primary.systemId().equals(record.bound().systemId())
+                        ? "backend %1$d lacks WAL of the last primary, backend %2$d, so it would be stopped and rewound. To accept that, add --force"
+                        : "backend %1$d has another system identifier than the last primary, backend %2$d, so it would be stopped. To continue with its database, repeat this command with --force, and then run: pgwatchdog database promote --force --to %1$d";
+        return text.formatted(primary.backend(), record.primary());
+    }
+
     private static List<Integer> primaries(Collection<Report> reports) {
         return reports.stream().filter(one -> one.is(State.PRIMARY)).map(Report::backend).toList();
     }

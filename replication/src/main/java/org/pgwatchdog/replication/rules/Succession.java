@@ -332,6 +332,11 @@ public final class Succession {
                     "the backends that answer have different system identifiers, so they are not"
                             + " replicas of the same database");
         }
+        if (isGone(systemId.get(), reports)) {
+            return waitFor(
+                    Obstacle.divergedHistories(
+                            "all backends have another system identifier than the last primary"));
+        }
         List<Report> copies =
                 reports.stream()
                         .filter(one ->
@@ -766,7 +771,8 @@ public final class Succession {
     }
 
     /// Returns the system identifier in the record or of the last primary or, if both are unknown, the identifier that the
-    /// responding servers share. The result is empty if their identifiers differ.
+    /// responding servers share. The result is empty if their identifiers differ. An operator can choose another database once no
+    /// server has that of the last primary.
     private Optional<String> systemId(Collection<Report> reports) {
         String recorded = record.bound().systemId();
         if (!wish.forced()
@@ -774,22 +780,31 @@ public final class Succession {
                         .anyMatch(one -> one.answers() && one.systemId().equals(recorded))) {
             return Optional.of(recorded);
         }
-        if (!wish.lastPrimary().systemId().isEmpty()) {
-            return Optional.of(wish.lastPrimary().systemId());
+        String last = wish.lastPrimary().systemId();
+        boolean isChosen = wish.forced() && wish.preferred() >= 0;
+        if (!last.isEmpty() && !(isChosen && isGone(last, reports))) {
+            return Optional.of(last);
         }
         List<String> ids =
                 reports.stream()
                         .filter(one ->
-                                one.answers()
-                                        && (!wish.forced()
-                                                || wish.preferred() < 0
-                                                || one.backend() == wish.preferred()))
+                                one.answers() && (!isChosen || one.backend() == wish.preferred()))
                         .map(Report::systemId)
                         .distinct()
                         .toList();
         return ids.size() > 1
                 ? Optional.empty()
                 : Optional.of(ids.isEmpty() ? recorded : ids.getFirst());
+    }
+
+    /// Whether every server is known to have another database than this one, or none at all, as after the return from a major upgrade.
+    private static boolean isGone(String systemId, Collection<Report> reports) {
+        List<Report> others = reports.stream().filter(one -> !one.is(State.EMPTY)).toList();
+        return !systemId.isEmpty()
+                && !others.isEmpty()
+                && others.stream()
+                        .allMatch(one ->
+                                !one.systemId().isEmpty() && !one.systemId().equals(systemId));
     }
 
     private Step choose(

@@ -1,8 +1,10 @@
 package org.pgwatchdog.replication.rules;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.pgwatchdog.replication.rules.Reports.after;
 import static org.pgwatchdog.replication.rules.Reports.down;
 import static org.pgwatchdog.replication.rules.Reports.flagged;
+import static org.pgwatchdog.replication.rules.Reports.ofOtherDatabase;
 import static org.pgwatchdog.replication.rules.Reports.primary;
 import static org.pgwatchdog.replication.rules.Reports.silent;
 import static org.pgwatchdog.replication.rules.Reports.streaming;
@@ -13,7 +15,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import org.junit.jupiter.api.Test;
+import org.pgwatchdog.database.WalPosition;
 import org.pgwatchdog.replication.rules.Report.State;
 import org.pgwatchdog.replication.rules.Succession.Step;
 
@@ -72,6 +76,22 @@ final class MaintenanceModeTest {
                         MaintenanceMode.objectionToEnding(List.of(PRIMARY, primary(1, 2, 5)))
                                 .orElseThrow())
                 .startsWith("backends [0, 1] run as primaries");
+    }
+
+    @Test
+    void theModeDoesNotEndWithAPrimaryThatTheClusterWouldStop() {
+        ClusterRecord record =
+                new ClusterRecord(3, 0, 1, Set.of(1, 2), Set.of())
+                        .with(new WalBound("7", new WalPosition(1, 100), 0), Set.of());
+        Function<Report, Optional<String>> objection =
+                one -> MaintenanceMode.objectionToNewPrimary(record, List.of(STANDBY, one));
+
+        assertThat(objection.apply(ofOtherDatabase(PRIMARY))).isEmpty();
+        assertThat(objection.apply(after(1, 100, primary(2, 2, 200)))).isEmpty();
+        assertThat(objection.apply(after(1, 50, primary(2, 2, 200))).orElseThrow())
+                .startsWith("backend 2 lacks WAL of the last primary, backend 0");
+        assertThat(objection.apply(ofOtherDatabase(primary(2, 1, 200))).orElseThrow())
+                .endsWith("database promote --force --to 2");
     }
 
     @Test

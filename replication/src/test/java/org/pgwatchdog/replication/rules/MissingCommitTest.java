@@ -5,6 +5,7 @@ import static org.pgwatchdog.replication.rules.Reports.after;
 import static org.pgwatchdog.replication.rules.Reports.cutOff;
 import static org.pgwatchdog.replication.rules.Reports.down;
 import static org.pgwatchdog.replication.rules.Reports.flagged;
+import static org.pgwatchdog.replication.rules.Reports.ofOtherDatabase;
 import static org.pgwatchdog.replication.rules.Reports.primary;
 import static org.pgwatchdog.replication.rules.Reports.silent;
 import static org.pgwatchdog.replication.rules.Reports.synchronous;
@@ -134,13 +135,30 @@ final class MissingCommitTest {
 
     @Test
     void aServerOfAnotherDatabaseIsNotCompared() {
-        Report other = cutOff(2, 1, 900);
-        other = new Report(2, other.state(), "8", other.position(), other.server(), Trouble.NONE);
+        Report other = ofOtherDatabase(cutOff(2, 1, 900));
         succession.recordIs(new ClusterRecord(3, 0, 1, Set.of(1), Set.of()));
 
         assertThat(next(silent(0), cutOff(1, 1, 500), other))
                 .as("SAFETY")
                 .isEqualTo(new Step.Promote(1));
+    }
+
+    @Test
+    void anOperatorCanChooseAnotherDatabaseOnlyIfNoServerMayHaveTheLastOne() {
+        Report[] reports = {
+            ofOtherDatabase(cutOff(0, 1, 100)),
+            ofOtherDatabase(cutOff(1, 1, 100)),
+            down(2, State.EMPTY, 0, 0)
+        };
+        succession.recordIs(CONFIRMED.with(BOUND, Set.of()));
+        assertWaits("another system identifier than the last primary; to choose", reports);
+
+        succession = new Succession(NAMES, new Succession.Wish(0, 1, true, primary(0, 1, 500)));
+        succession.recordIs(CONFIRMED.with(BOUND, Set.of()));
+        assertThat(next(reports[0], reports[1], silent(2)))
+                .as("SAFETY")
+                .isInstanceOf(Step.Wait.class);
+        assertThat(next(reports)).isEqualTo(new Step.Promote(1));
     }
 
     @Test

@@ -87,6 +87,16 @@ final class Reports {
                 details);
     }
 
+    static Report ofOtherDatabase(Report report) {
+        return new Report(
+                report.backend(),
+                report.state(),
+                "8",
+                report.position(),
+                report.server(),
+                Trouble.NONE);
+    }
+
     static Report flagged(Details.Flag flag, Report report) {
         return report.with(report.details().with(flag));
     }
