@@ -53,6 +53,7 @@ import org.pgwatchdog.database.timeline.WalContents;
 import org.pgwatchdog.database.wal.TimelineReservation;
 import org.pgwatchdog.database.wal.WalFiles;
 import org.pgwatchdog.database.wal.WalInspection;
+import org.pgwatchdog.database.wal.WalSearchCache;
 
 /// One PostgreSQL server of this host, and all that can be done to it without SQL: start, stop, point at a primary, rewind,
 /// copy. Each step blocks, with a limit, and throws an [IOException] that says what went wrong. One step at a time.
@@ -83,6 +84,7 @@ public final class LocalServer implements ServerControl {
     private final SwapJournal journal;
     private final DetachedProgram program;
     private final Rebuilder rebuilder;
+    private final WalSearchCache walSearches = new WalSearchCache();
     private @Nullable Reading reading;
     private volatile boolean restarting;
 
@@ -257,7 +259,7 @@ public final class LocalServer implements ServerControl {
     /// What its WAL records show. Only for pgwatchdog's own modules.
     @Override
     public WalContents walContents() {
-        return new WalInspection(new WalFiles(data), name + "-wal");
+        return new WalInspection(new WalFiles(data), name + "-wal", walSearches);
     }
 
     /// The values that `max_connections` and similar parameters must at least have for it to replay its WAL.

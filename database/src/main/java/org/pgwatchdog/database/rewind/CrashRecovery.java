@@ -20,6 +20,7 @@ import org.pgwatchdog.database.programs.ServerSettings;
 import org.pgwatchdog.database.startup.KilledServer;
 import org.pgwatchdog.database.wal.WalFiles;
 import org.pgwatchdog.database.wal.WalInspection;
+import org.pgwatchdog.database.wal.WalSearchCache;
 
 /// Replays all WAL of a stopped server in single-user mode and ends it with a shutdown checkpoint. Blocks.
 ///
@@ -115,7 +116,7 @@ public record CrashRecovery(DataDirectory data, DetachedProgram program) {
         if (files.end(needed.timeline()).orElse(0) >= needed.offset()) {
             return true;
         }
-        WalInspection records = new WalInspection(files, "crash-recovery");
+        WalInspection records = new WalInspection(files, "crash-recovery", new WalSearchCache());
         long checkpoint = data.control().checkpoint().offset();
         return checkpoint < needed.offset()
                 && records.isReadable()

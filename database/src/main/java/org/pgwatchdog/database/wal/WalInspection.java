@@ -22,7 +22,8 @@ import org.pgwatchdog.database.timeline.WalContents;
 /// nothing. Such damage is noticed when replay reaches it.
 ///
 /// @param name limits the threads that wait for this server's disk
-public record WalInspection(WalFiles files, String name) implements WalContents {
+public record WalInspection(WalFiles files, String name, WalSearchCache cache)
+        implements WalContents {
     private static final Duration STALL_MAX = Duration.ofSeconds(10);
 
     /// A search for a record ends this far before its starting point.
@@ -37,50 +38,54 @@ public record WalInspection(WalFiles files, String name) implements WalContents 
 
     @Override
     public Extent afterReplay(WalPosition replayed, long received) throws IOException {
-        return limited(() -> {
-            long timeline = latestTimeline(replayed);
-            End end;
-            try (WalPages pages = new WalPages(files, timeline)) {
-                long from = Math.max(replayed.offset(), beginningOf(timeline));
-                // A standby reports the end of an abandoned record as received, also after it has
-                // removed that record.
-                boolean applies =
-                        timeline == replayed.timeline() || hasSegmentBefore(pages, received);
-                end = end(pages, from, pages.lastPageFrom(from), applies ? received : 0);
-            }
-            // A WAL receiver may have been writing, so the next record is read last.
-            boolean damaged;
-            try (WalPages pages = new WalPages(files, timeline)) {
-                damaged =
-                        end.lsn() > replayed.offset()
-                                && !new WalCursor(pages, replayed.offset()).next();
-            }
-            if (files.data().control().checkpoint().offset() > replayed.offset()) {
-                throw new IOException("a restartpoint may have removed the WAL at " + replayed);
-            }
-            return extent(timeline, end, damaged);
-        });
+        return cached(List.of(replayed, received), () -> Optional.of(findAfter(replayed, received)))
+                .orElseThrow();
+    }
+
+    private Extent findAfter(WalPosition replayed, long received) throws IOException {
+        long timeline = latestTimeline(replayed);
+        End end;
+        try (WalPages pages = new WalPages(files, timeline)) {
+            long from = Math.max(replayed.offset(), beginningOf(timeline));
+            // A standby reports the end of an abandoned record as received, also after it has
+            // removed that record.
+            boolean applies = timeline == replayed.timeline() || hasSegmentBefore(pages, received);
+            end = end(pages, from, pages.lastPageFrom(from), applies ? received : 0);
+        }
+        // A WAL receiver may have been writing, so the next record is read last.
+        boolean damaged;
+        try (WalPages pages = new WalPages(files, timeline)) {
+            damaged =
+                    end.lsn() > replayed.offset()
+                            && !new WalCursor(pages, replayed.offset()).next();
+        }
+        if (files.data().control().checkpoint().offset() > replayed.offset()) {
+            throw new IOException("a restartpoint may have removed the WAL at " + replayed);
+        }
+        return extent(timeline, end, damaged);
     }
 
     @Override
     public Optional<Extent> near(WalPosition estimate) throws IOException {
-        return limited(() -> {
-            if (!isReadable() || files.findSegment().isEmpty()) {
-                return Optional.empty();
-            }
-            long timeline = estimate.timeline();
-            long from =
-                    Math.max(
-                            ControlData.of(files.data()).position().offset(),
-                            beginningOf(timeline));
-            try (WalPages pages = new WalPages(files, timeline)) {
-                long last = pages.lastPageFrom(Math.max(from, estimate.offset() - 1));
-                last = pages.read(last).isPresent() ? last : pages.lastPageFrom(from);
-                return pages.read(last).isPresent()
-                        ? Optional.of(extent(timeline, end(pages, from, last, 0), false))
-                        : Optional.empty();
-            }
-        });
+        return cached(
+                estimate,
+                () -> {
+                    if (!isReadable() || files.findSegment().isEmpty()) {
+                        return Optional.empty();
+                    }
+                    long timeline = estimate.timeline();
+                    long from =
+                            Math.max(
+                                    ControlData.of(files.data()).position().offset(),
+                                    beginningOf(timeline));
+                    try (WalPages pages = new WalPages(files, timeline)) {
+                        long last = pages.lastPageFrom(Math.max(from, estimate.offset() - 1));
+                        last = pages.read(last).isPresent() ? last : pages.lastPageFrom(from);
+                        return pages.read(last).isPresent()
+                                ? Optional.of(extent(timeline, end(pages, from, last, 0), false))
+                                : Optional.empty();
+                    }
+                });
     }
 
     @Override
@@ -261,6 +266,11 @@ public record WalInspection(WalFiles files, String name) implements WalContents 
                 TimelineHistory.read(files.data(), timeline),
                 damaged,
                 end.split());
+    }
+
+    private Optional<Extent> cached(Object question, Callable<Optional<Extent>> search)
+            throws IOException {
+        return limited(() -> cache.get(files, question, search));
     }
 
     private <T> T limited(Callable<T> work) throws IOException {
