@@ -28,7 +28,8 @@ import org.pgwatchdog.database.programs.ControlData;
 /// of page and record headers is the same from PostgreSQL 9.5 to 19. Checksums of records are not verified.
 ///
 /// @param filesRead shows the progress of a search to another thread
-public record WalFiles(DataDirectory data, AtomicLong filesRead) {
+/// @param pagesRead counts the pages that [WalPages] has read
+public record WalFiles(DataDirectory data, AtomicLong filesRead, AtomicLong pagesRead) {
     /// A larger `pg_wal` is not listed if trying single names gives the answer.
     private static final int LISTED_MAX = 512;
 
@@ -57,7 +58,7 @@ public record WalFiles(DataDirectory data, AtomicLong filesRead) {
     public record Segment(Path file, long start, int size, int pageSize) {}
 
     public WalFiles(DataDirectory data) {
-        this(data, new AtomicLong());
+        this(data, new AtomicLong(), new AtomicLong());
     }
 
     public boolean isLarge() throws IOException {

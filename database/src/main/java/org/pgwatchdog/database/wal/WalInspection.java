@@ -67,25 +67,23 @@ public record WalInspection(WalFiles files, String name, WalSearchCache cache)
 
     @Override
     public Optional<Extent> near(WalPosition estimate) throws IOException {
-        return cached(
-                estimate,
-                () -> {
-                    if (!isReadable() || files.findSegment().isEmpty()) {
-                        return Optional.empty();
-                    }
-                    long timeline = estimate.timeline();
-                    long from =
-                            Math.max(
-                                    ControlData.of(files.data()).position().offset(),
-                                    beginningOf(timeline));
-                    try (WalPages pages = new WalPages(files, timeline)) {
-                        long last = pages.lastPageFrom(Math.max(from, estimate.offset() - 1));
-                        last = pages.read(last).isPresent() ? last : pages.lastPageFrom(from);
-                        return pages.read(last).isPresent()
-                                ? Optional.of(extent(timeline, end(pages, from, last, 0), false))
-                                : Optional.empty();
-                    }
-                });
+        return cached(estimate, () -> findNear(estimate));
+    }
+
+    private Optional<Extent> findNear(WalPosition estimate) throws IOException {
+        if (!isReadable() || files.findSegment().isEmpty()) {
+            return Optional.empty();
+        }
+        long timeline = estimate.timeline();
+        long from =
+                Math.max(ControlData.of(files.data()).position().offset(), beginningOf(timeline));
+        try (WalPages pages = new WalPages(files, timeline)) {
+            long last = pages.lastPageFrom(Math.max(from, estimate.offset() - 1));
+            last = pages.read(last).isPresent() ? last : pages.lastPageFrom(from);
+            return pages.read(last).isPresent()
+                    ? Optional.of(extent(timeline, end(pages, from, last, 0), false))
+                    : Optional.empty();
+        }
     }
 
     @Override

@@ -175,6 +175,7 @@ final class WalPages implements AutoCloseable {
             return Optional.empty();
         }
         files.filesRead().incrementAndGet();
+        files.pagesRead().incrementAndGet();
         ByteBuffer bytes = WalFiles.read(file, page % names.size(), length);
         boolean written =
                 bytes.getLong(ADDRESS) == page

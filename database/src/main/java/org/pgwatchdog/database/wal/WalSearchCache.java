@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
@@ -20,7 +21,7 @@ import org.pgwatchdog.database.timeline.WalContents.Extent;
 /// A search reads the whole last record, which can have 1 GB. If every report of the server repeated it, none might arrive in time, and a
 /// failover would wait for that server indefinitely. After a long search, further ones therefore run one at a time, and reuse the result.
 public final class WalSearchCache {
-    /// A search is long if it reads more pages and directory entries than this.
+    /// A search is long if it reads more pages than this.
     static final long SHORT_SEARCH_MAX = 4096;
 
     /// A file that is more recent could be written again without getting another modification time.
@@ -65,9 +66,9 @@ public final class WalSearchCache {
 
     private Optional<Extent> measure(WalFiles files, Callable<Optional<Extent>> search)
             throws Exception {
-        long before = files.filesRead().get();
+        long before = files.pagesRead().get();
         Optional<Extent> result = search.call();
-        lastWasLong = files.filesRead().get() - before > SHORT_SEARCH_MAX;
+        lastWasLong = files.pagesRead().get() - before > SHORT_SEARCH_MAX;
         return result;
     }
 
@@ -81,9 +82,10 @@ public final class WalSearchCache {
                             files.directory(),
                             file -> {
                                 files.filesRead().incrementAndGet();
-                                Instant written = Files.getLastModifiedTime(file).toInstant();
+                                FileTime written = Files.getLastModifiedTime(file);
                                 hash.addAndGet(hashOf(file, written));
-                                return Duration.between(written, now).abs().compareTo(AGE_MIN) > 0;
+                                Duration age = Duration.between(written.toInstant(), now);
+                                return age.abs().compareTo(AGE_MIN) > 0;
                             });
             return settled ? Optional.of(new Key(question, hash.get())) : Optional.empty();
         } catch (NoSuchFileException _) {
@@ -91,8 +93,7 @@ public final class WalSearchCache {
         }
     }
 
-    private static long hashOf(Path file, Instant written) {
-        long nanos = TimeUnit.SECONDS.toNanos(written.getEpochSecond()) + written.getNano();
-        return nanos * (2L * Disk.name(file).hashCode() + 1);
+    private static long hashOf(Path file, FileTime written) {
+        return written.to(TimeUnit.NANOSECONDS) * (2L * Disk.name(file).hashCode() + 1);
     }
 }

@@ -6,9 +6,15 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
+import java.time.Duration;
 import java.time.Instant;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -24,7 +30,8 @@ final class WalSearchCacheTest {
 
     @TempDir private Path data;
 
-    private long searches;
+    private final AtomicLong searches = new AtomicLong();
+    private Duration duration = Duration.ZERO;
 
     @BeforeEach
     void writeSegment() throws IOException {
@@ -59,6 +66,17 @@ final class WalSearchCacheTest {
         assertThat(List.of(ask("a", LONG), ask("a", LONG))).as("SAFETY").containsExactly(2L, 3L);
     }
 
+    @Test
+    void simultaneousRequestsShareOneLongSearch() throws Exception {
+        assertThat(ask("a", LONG)).isEqualTo(1);
+        List<Callable<Long>> requests = Collections.nCopies(8, () -> ask("a", LONG));
+        duration = Duration.ofMillis(1200); // Longer than one attempt to get the lock.
+
+        try (var threads = Executors.newFixedThreadPool(requests.size())) {
+            assertThat(threads.invokeAll(requests)).extracting(Future::get).containsOnly(2L);
+        }
+    }
+
     private void write(String name, Instant time) throws IOException {
         Path file = Files.writeString(data.resolve("pg_wal").resolve(name), "");
         Files.setLastModifiedTime(file, FileTime.from(time));
@@ -72,8 +90,11 @@ final class WalSearchCacheTest {
                         files,
                         question,
                         () -> {
-                            files.filesRead().addAndGet(pages);
-                            var end = new WalPosition(1, ++searches);
+                            files.filesRead()
+                                    .addAndGet(LONG + pages); // Directory entries do not count.
+                            files.pagesRead().addAndGet(pages);
+                            Thread.sleep(duration);
+                            var end = new WalPosition(1, searches.incrementAndGet());
                             return Optional.of(new Extent(end, List.of(), false, false));
                         });
         return result.orElseThrow().end().offset();
