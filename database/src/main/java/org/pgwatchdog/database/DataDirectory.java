@@ -109,13 +109,18 @@ public record DataDirectory(Path path) implements ServerFiles {
 
     /// What the server of that process does. PostgreSQL removes the two files at the end of a promotion, before it accepts
     /// the first write. It reads them only when it starts: if somebody has made one since, it goes on as it was.
+    ///
+    /// While such a server is starting, it counts as a standby: `pg_control` may still describe its previous run, and the clock
+    /// may have been set back since the file was made. The caller must ask again when the start is complete.
     /// Only for pgwatchdog's own modules.
     @SuppressWarnings("exports")
     public Role role(Postmaster postmaster) throws IOException {
         for (String name : List.of(STANDBY, RECOVERY)) {
             Path file = path.resolve(name);
             if (Files.exists(file)) {
-                return isLater(file, postmaster) && control().isPrimaryAtWork()
+                return hasCompletedStart()
+                                && isLater(file, postmaster)
+                                && control().isPrimaryAtWork()
                         ? Role.PRIMARY
                         : Role.STANDBY;
             }
@@ -221,13 +226,17 @@ public record DataDirectory(Path path) implements ServerFiles {
         return line(STATUS_LINE).equals(Optional.of("stopping"));
     }
 
-    /// Whether its postmaster runs and has not completed its start. The status line is written only after the shared memory.
+    /// Whether its postmaster runs and has not completed its start.
     /// Only for pgwatchdog's own modules.
     public boolean isStarting() throws IOException {
-        return runs()
-                && line(STATUS_LINE)
-                        .filter(status -> !status.isEmpty() && !status.equals("starting"))
-                        .isEmpty();
+        return runs() && !hasCompletedStart();
+    }
+
+    /// The status line is written only after the shared memory has been allocated.
+    private boolean hasCompletedStart() throws IOException {
+        return line(STATUS_LINE)
+                .filter(status -> !status.isEmpty() && !status.equals("starting"))
+                .isPresent();
     }
 
     /// The port of the server that runs, or ran last; empty if it shut down in order.

@@ -26,6 +26,7 @@ public final class FencedServer {
 
     private Optional<String> obstacle = Optional.empty();
     private @Nullable ExitWatch exit;
+    private boolean wasStarting;
 
     private volatile @Nullable Postmaster primary;
     private volatile @Nullable Postmaster standby;
@@ -64,6 +65,8 @@ public final class FencedServer {
         if (obstacle.isPresent()) {
             running = null;
         }
+        // A server that is starting may not have read standby.signal, so its role is not final.
+        wasStarting = running != null && data.isStarting();
         // A process that is a primary's stays one: a primary becomes a standby only by a new start.
         boolean leads =
                 running != null
@@ -83,7 +86,7 @@ public final class FencedServer {
         Postmaster following = standby;
         return leading != null
                 ? isAlive(leading)
-                : following != null && isAlive(following) && data.isStillStandby();
+                : following != null && !wasStarting && isAlive(following) && data.isStillStandby();
     }
 
     private boolean isAlive(Postmaster postmaster) {
