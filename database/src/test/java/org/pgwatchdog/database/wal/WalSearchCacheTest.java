@@ -1,6 +1,7 @@
 package org.pgwatchdog.database.wal;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -8,13 +9,13 @@ import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -31,7 +32,6 @@ final class WalSearchCacheTest {
     @TempDir private Path data;
 
     private final AtomicLong searches = new AtomicLong();
-    private Duration duration = Duration.ZERO;
 
     @BeforeEach
     void writeSegment() throws IOException {
@@ -69,8 +69,15 @@ final class WalSearchCacheTest {
     @Test
     void simultaneousRequestsShareOneLongSearch() throws Exception {
         assertThat(ask("a", LONG)).isEqualTo(1);
-        List<Callable<Long>> requests = Collections.nCopies(8, () -> ask("a", LONG));
-        duration = Duration.ofMillis(1200); // Longer than one attempt to get the lock.
+        List<WalFiles> callers = Stream.generate(this::files).limit(8).toList();
+        // A caller that waits for the lock adopts the progress of the running search.
+        Callable<Boolean> allShowProgress =
+                () -> callers.stream().allMatch(one -> one.filesRead().get() > 0);
+        Runnable awaitOthers = () -> await().atMost(Duration.ofMinutes(1)).until(allShowProgress);
+        List<Callable<Long>> requests =
+                callers.stream()
+                        .<Callable<Long>>map(one -> () -> ask(one, "a", LONG, awaitOthers))
+                        .toList();
 
         try (var threads = Executors.newFixedThreadPool(requests.size())) {
             assertThat(threads.invokeAll(requests)).extracting(Future::get).containsOnly(2L);
@@ -82,18 +89,26 @@ final class WalSearchCacheTest {
         Files.setLastModifiedTime(file, FileTime.from(time));
     }
 
-    /// Returns the number of the search that has produced the result.
+    private WalFiles files() {
+        return new WalFiles(new DataDirectory(data));
+    }
+
     private long ask(String question, long pages) throws Exception {
-        var files = new WalFiles(new DataDirectory(data));
+        return ask(files(), question, pages, () -> {});
+    }
+
+    /// Returns the number of the search that has produced the result.
+    private long ask(WalFiles files, String question, long pages, Runnable duringSearch)
+            throws Exception {
         Optional<Extent> result =
                 cache.get(
                         files,
                         question,
                         () -> {
-                            files.filesRead()
-                                    .addAndGet(LONG + pages); // Directory entries do not count.
+                            // Directory entries do not count.
+                            files.filesRead().addAndGet(LONG + pages);
                             files.pagesRead().addAndGet(pages);
-                            Thread.sleep(duration);
+                            duringSearch.run();
                             var end = new WalPosition(1, searches.incrementAndGet());
                             return Optional.of(new Extent(end, List.of(), false, false));
                         });
