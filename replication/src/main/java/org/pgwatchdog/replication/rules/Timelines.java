@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.pgwatchdog.replication.epoch.Epoch;
 import org.pgwatchdog.replication.report.Strays;
@@ -62,7 +63,7 @@ final class Timelines {
             }
         }
         return isOverruled(one, all, wish)
-                || wasPromotedBesideItsPrimary(one, all, view, last, epoch);
+                || wasPromotedBesideItsPrimary(one, all, view, wish, epoch);
     }
 
     /// Whether the operator has chosen a server on the lost primary's timeline, and this server has branched off before the end of its WAL.
@@ -94,9 +95,16 @@ final class Timelines {
     /// The exception is a standby that missed a failover and reached the new timeline through the WAL archive. For
     /// example, a failover promoted C, and B restored the timeline of C from the archive while it still named A. This
     /// case is recognized because another server on that timeline, here C, has a different upstream.
+    ///
+    /// The same applies to the standbys that have followed such a server ([#primaryOf]).
     private boolean wasPromotedBesideItsPrimary(
-            Report one, Collection<Report> all, ClusterView view, Report last, Epoch epoch) {
-        int upstream = upstreamOf(one);
+            Report one,
+            Collection<Report> all,
+            ClusterView view,
+            Succession.Wish wish,
+            Epoch epoch) {
+        Report last = wish.lastPrimary();
+        int upstream = primaryOf(one, wish.lost(), epoch);
         if (upstream < 0) {
             return false;
         }
@@ -106,7 +114,8 @@ final class Timelines {
                         .toList();
         boolean vouchedFor =
                 known.stream()
-                        .filter(witness -> witness.answers() && upstreamOf(witness) != upstream)
+                        .filter(witness -> witness.answers() && !Strays.isKnownStray(witness))
+                        .filter(witness -> primaryOf(witness, wish.lost(), epoch) != upstream)
                         .map(witness -> relation(witness, /* other= */ one))
                         .anyMatch(it -> it == Relation.SAME_TIMELINE || it == Relation.DESCENDANT);
         // A standby names no upstream after it has crashed, or after an earlier failover has cut it
@@ -124,6 +133,28 @@ final class Timelines {
                         .anyMatch(other -> hasBranchedOffBeforeEndOf(one, other));
     }
 
+    /// Returns the primary to which this server was last assigned. That is its upstream, unless the upstream cannot be the successor of a failover.
+    ///
+    /// For example, B was promoted by mistake and still names the lost primary A, and C streams from B. C is then only a cascading standby of A, and
+    /// does not show that a failover chose B. With an epoch, this is known even if B does not respond, because a failover begins a new epoch before
+    /// it promotes a server. Only a forced promotion can lack one, so the upstream is kept if it is the lost primary.
+    private int primaryOf(Report one, int lost, Epoch epoch) {
+        int upstream = upstreamOf(one);
+        if (upstream == Report.Receiver.NOBODY || upstream == lost) {
+            return upstream;
+        }
+        long verified = epoch.start().timeline();
+        if (verified > 0 && one.timeline() > verified) {
+            return epoch.primary();
+        }
+        // The limit ends a cycle of upstreams.
+        boolean cascadesFromLost =
+                IntStream.iterate(upstream, id -> id >= 0, this::upstreamOf)
+                        .limit(upstreams.size())
+                        .anyMatch(id -> id == lost);
+        return cascadesFromLost ? lost : upstream;
+    }
+
     /// Whether that backend was the last primary, and this server is on its timeline.
     private static boolean isOnTimelineOf(int primary, Report server, Report last) {
         return last.backend() == primary
@@ -133,7 +164,11 @@ final class Timelines {
     }
 
     private int upstreamOf(Report one) {
-        return upstreams.getOrDefault(one.backend(), Report.Receiver.NOBODY);
+        return upstreamOf(one.backend());
+    }
+
+    private int upstreamOf(int backend) {
+        return upstreams.getOrDefault(backend, Report.Receiver.NOBODY);
     }
 
     /// Returns the servers whose timeline has not been replaced by the timeline of another given server. They are all
