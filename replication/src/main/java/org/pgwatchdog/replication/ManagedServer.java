@@ -73,6 +73,7 @@ final class ManagedServer implements AutoCloseable {
     private volatile boolean repairing;
     private volatile boolean rebuiltWhileRunning;
     private volatile boolean recoveryAbandoned;
+    private volatile boolean promotedByMistake;
 
     private volatile TimeLimit leaving = new TimeLimit(Duration.ZERO);
     private volatile Report lastReport = Report.unknown(-1);
@@ -219,6 +220,9 @@ final class ManagedServer implements AutoCloseable {
         boolean disconnected = silent.isDisconnected();
         Report report =
                 silent.addTo(promotion.addTo(promoter.observe(examination::report)), disconnected);
+        if (promotedByMistake && report.has(Flag.ISOLATED)) {
+            report = report.with(report.details().with(Flag.PROMOTED_BY_MISTAKE));
+        }
         lastReport = report;
         lastAnswer.note(report);
         if (report.answers()) {
@@ -239,6 +243,15 @@ final class ManagedServer implements AutoCloseable {
     /// Adds [Flag#RECOVERY_ABANDONED] to its reports until it answers again.
     void abandonRecovery() {
         recoveryAbandoned = true;
+    }
+
+    /// Sets whether its reports have [Flag#PROMOTED_BY_MISTAKE] while it is isolated.
+    void promotedByMistake(boolean mistaken) {
+        promotedByMistake = mistaken;
+    }
+
+    boolean wasPromotedByMistake() {
+        return promotedByMistake;
     }
 
     LastAnswer lastAnswer() {
@@ -367,6 +380,7 @@ final class ManagedServer implements AutoCloseable {
         try {
             change.make();
             promotion.clear();
+            promotedByMistake = false;
         } finally {
             repairing = false;
         }

@@ -173,4 +173,11 @@ record RecordedPrimary(ClusterServers databases, Cluster cluster) implements Rec
         return !record.permitsResuming(backend)
                 && !Rollback.mayBeLaterPrimary(record, databases.look(backend), databases.names());
     }
+
+    @Override
+    public void promotedByMistake(int backend) {
+        databases.local().stream()
+                .filter(one -> one.member().backend() == backend)
+                .forEach(one -> one.promotedByMistake(true));
+    }
 }

@@ -242,7 +242,11 @@ final class StandbySupervisor implements AutoCloseable {
         long failoverOrders = database.failoverOrders();
         ClusterView view = cluster.view();
         ClusterRecord earlier = databases.records().local();
+        boolean wasMistaken = database.wasPromotedByMistake();
         Report own = withNodeFlags(database.report());
+        if (wasMistaken && isOnClusterTimeline(own, view)) {
+            database.promotedByMistake(false);
+        }
         databases.reviewPrimary(earlier, own);
         upkeep.compareWith(earlier);
         upkeep.noteAttachment(Polling.since(started), view, own);
@@ -293,6 +297,11 @@ final class StandbySupervisor implements AutoCloseable {
         } else if (step != Upkeep.Step.REST && !closed) {
             take(step, basis);
         }
+    }
+
+    private boolean isOnClusterTimeline(Report own, ClusterView view) {
+        return own.streamsFrom(view.primary())
+                || (own.is(Report.State.PRIMARY) && view.primary() == backend);
     }
 
     /// A primary whose promotion has not been verified is treated as if it did not answer.

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.pgwatchdog.database.WalPosition;
 import org.pgwatchdog.replication.report.Strays;
+import org.pgwatchdog.replication.rules.Details.Flag;
 import org.pgwatchdog.replication.rules.Report;
 
 /// Detects a failover that fencing does not know of, in a cluster without a record. The nodes forget a failover when they restart,
@@ -19,6 +20,7 @@ record UnrecordedFailover(ClusterServers databases) {
                 reportsBesides(primary)
                         .filter(one ->
                                 Strays.upstreamOf(one) != primary && !Strays.isKnownStray(one))
+                        .filter(one -> !one.has(Flag.PROMOTED_BY_MISTAKE))
                         .flatMap(one -> one.details().history().stream())
                         .map(WalPosition::timeline)
                         .toList();

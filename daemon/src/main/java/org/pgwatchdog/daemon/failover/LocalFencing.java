@@ -138,6 +138,7 @@ public final class LocalFencing
             unpermitted.restore(given.mistakenPromotions());
             suspended = maintenance;
         }
+        authority.ifPresent(it -> given.mistakenPromotions().forEach(it::promotedByMistake));
         if (!maintenance) {
             startFence();
         }
@@ -323,8 +324,8 @@ public final class LocalFencing
                         .toList();
         if (!until.equals(MonotonicTime.ZERO)) {
             for (int id : backends) {
-                if (!primaries.contains(id) && !allowed.contains(id)) {
-                    unpermitted.promoted(id);
+                if (!primaries.contains(id) && !allowed.contains(id) && unpermitted.promoted(id)) {
+                    authority.ifPresent(it -> it.promotedByMistake(id));
                 }
             }
         }

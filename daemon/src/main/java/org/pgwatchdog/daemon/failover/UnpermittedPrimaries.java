@@ -40,11 +40,15 @@ final class UnpermittedPrimaries {
     }
 
     /// The server has become a primary without a permit.
-    void promoted(int backend) {
+    ///
+    /// @return whether that was a mistake
+    boolean promoted(int backend) {
         unpermitted.add(backend);
-        if (isMistake.test(backend)) {
+        boolean isMistaken = isMistake.test(backend);
+        if (isMistaken) {
             mistaken.add(backend);
         }
+        return isMistaken;
     }
 
     /// The server runs as a primary and has a permit.

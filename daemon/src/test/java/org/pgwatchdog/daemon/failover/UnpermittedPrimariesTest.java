@@ -29,7 +29,7 @@ class UnpermittedPrimariesTest {
     void mistakenPromotionDoesNotOutrankThePrimaryUntilItIsPermitted() {
         UnpermittedPrimaries servers = new UnpermittedPrimaries(_ -> true);
 
-        servers.promoted(1);
+        assertThat(servers.promoted(1)).isTrue();
 
         assertThat(servers.timelineOfRunning(1, host())).isEqualTo(2);
         assertThat(servers.timelineOfStopped(1, 5)).isZero();
@@ -41,7 +41,7 @@ class UnpermittedPrimariesTest {
     @Test
     void mistakenPromotionIsRememberedAcrossARestartUntilItIsPermitted(@TempDir Path state) {
         UnpermittedPrimaries before = new UnpermittedPrimaries(_ -> true);
-        before.promoted(1);
+        assertThat(before.promoted(1)).isTrue();
         new StrayPromotionMarkers(state, List.of(1)).store(before.mistaken());
 
         UnpermittedPrimaries after = new UnpermittedPrimaries(_ -> true);
@@ -58,7 +58,7 @@ class UnpermittedPrimariesTest {
     void promotionByAScriptCountsWhileTheServerRuns() {
         UnpermittedPrimaries servers = new UnpermittedPrimaries(_ -> false);
 
-        servers.promoted(1);
+        assertThat(servers.promoted(1)).isFalse();
 
         assertThat(servers.timelineOfRunning(1, host())).isEqualTo(5);
         assertThat(servers.timelineOfStopped(1, 5)).isZero();

@@ -32,4 +32,7 @@ public interface RecordAuthority {
     /// decides: no failover is possible then, so the cluster would otherwise stay without a primary. Without a record,
     /// the timelines of the other servers decide.
     boolean wasReplaced(int backend);
+
+    /// Tells the failovers that this server of the local host was promoted by mistake. Returns at once.
+    void promotedByMistake(int backend);
 }

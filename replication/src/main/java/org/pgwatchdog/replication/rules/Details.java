@@ -104,7 +104,9 @@ public record Details(
         /// This standby accepts no connections, and its node has stopped its WAL receiver through its files. Its position is final.
         DISCONNECTED,
         /// This server has replayed WAL without files of a tablespace, and has not been rebuilt since.
-        LACKS_FILES
+        LACKS_FILES,
+        /// This isolated server was promoted without an order of its node, and has not become the cluster's primary.
+        PROMOTED_BY_MISTAKE
     }
 
     public Details {

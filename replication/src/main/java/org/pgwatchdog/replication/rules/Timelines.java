@@ -10,6 +10,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.pgwatchdog.replication.epoch.Epoch;
 import org.pgwatchdog.replication.report.Strays;
+import org.pgwatchdog.replication.rules.Details.Flag;
 import org.pgwatchdog.replication.rules.Lineage.Relation;
 import org.pgwatchdog.replication.rules.Report.State;
 
@@ -63,7 +64,28 @@ final class Timelines {
             }
         }
         return isOverruled(one, all, wish)
+                || isOnMistakenTimeline(one, all, view, last)
                 || wasPromotedBesideItsPrimary(one, all, view, wish, epoch);
+    }
+
+    /// Whether a node has seen this server's timeline begin by mistake, and the cluster has continued on another one. The upstream cannot show that
+    /// once fencing has restarted the promoted server, because an isolated standby has none.
+    private static boolean isOnMistakenTimeline(
+            Report one, Collection<Report> all, ClusterView view, Report last) {
+        boolean isMistaken =
+                all.stream()
+                        .filter(other ->
+                                other.has(Flag.PROMOTED_BY_MISTAKE) && other.timeline() > 0)
+                        .anyMatch(other -> relation(one, other) == Relation.SAME_TIMELINE);
+        return isMistaken
+                && Stream.concat(Stream.of(last), all.stream())
+                        .filter(other -> other.timeline() > 0)
+                        .filter(other ->
+                                other.backend() == last.backend()
+                                        || view.isAttached(other.backend()))
+                        .anyMatch(other ->
+                                relation(one, other) == Relation.UNRELATED
+                                        || hasBranchedOffBeforeEndOf(one, other));
     }
 
     /// Whether the operator has chosen a server on the lost primary's timeline, and this server has branched off before the end of its WAL.
@@ -137,10 +159,12 @@ final class Timelines {
     ///
     /// For example, B was promoted by mistake and still names the lost primary A, and C streams from B. C is then only a cascading standby of A, and
     /// does not show that a failover chose B. With an epoch, this is known even if B does not respond, because a failover begins a new epoch before
-    /// it promotes a server. Only a forced promotion can lack one, so the upstream is kept if it is the lost primary.
+    /// it promotes a server. Only a forced promotion can lack one, so the upstream is kept if it is the lost primary. A server without an upstream
+    /// counts as a successor, unless its isolation has erased the upstream.
     private int primaryOf(Report one, int lost, Epoch epoch) {
         int upstream = upstreamOf(one);
-        if (upstream == Report.Receiver.NOBODY || upstream == lost) {
+        boolean wasErased = one.has(Flag.ISOLATED) && one.backend() != lost;
+        if (upstream == Report.Receiver.NOBODY ? !wasErased : upstream == lost) {
             return upstream;
         }
         long verified = epoch.start().timeline();

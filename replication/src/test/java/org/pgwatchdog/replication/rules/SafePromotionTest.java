@@ -106,6 +106,20 @@ final class SafePromotionTest {
     }
 
     @Test
+    void anIsolatedStrayIsChosenOnlyIfNoServerHasLaterWal() {
+        Report stray =
+                flagged(
+                        Flag.PROMOTED_BY_MISTAKE,
+                        flagged(Flag.ISOLATED, after(1, 450, cutOff(2, 2, 900))));
+        assertThat(next(silent(0), cutOff(1, 1, 500), stray))
+                .as("SAFETY")
+                .isEqualTo(new Step.Promote(1));
+
+        succession = failover(primary(0, 1, 450), -1, false);
+        assertThat(next(silent(0), cutOff(1, 1, 450), stray)).isEqualTo(new Step.Promote(2));
+    }
+
+    @Test
     void aStrayMayHaveConfirmedCommitsBeforeItBranchedOff() {
         succession = failover(synchronous(ANY, primary(0, 1, 500)), -1, false);
         assertThat(reason(next(silent(0), cutOff(1, 1, 200), after(1, 300, waiting(2, 2, 900, 0)))))

@@ -3,6 +3,7 @@ package org.pgwatchdog.replication.rules;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.pgwatchdog.replication.rules.Reports.after;
 import static org.pgwatchdog.replication.rules.Reports.cutOff;
+import static org.pgwatchdog.replication.rules.Reports.flagged;
 import static org.pgwatchdog.replication.rules.Reports.primary;
 import static org.pgwatchdog.replication.rules.Reports.silent;
 import static org.pgwatchdog.replication.rules.Reports.view;
@@ -17,6 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.pgwatchdog.replication.epoch.FullRecord;
+import org.pgwatchdog.replication.rules.Details.Flag;
 import org.pgwatchdog.replication.rules.Succession.Step;
 
 /// Standbys that have followed a server which was promoted by mistake. Backend 0 is the primary, and backend 1 has all its WAL. Timeline 2
@@ -27,6 +29,8 @@ final class StrayFollowerTest {
     private static final FullRecord RECORD =
             FullRecord.of(ClusterRecord.NONE.writtenBy(0, 1, Set.of(1))).withEpochs(true);
     private static final Step KEEPS_COMMITS = new Step.Promote(1);
+    private static final Report MISTAKEN =
+            flagged(Flag.PROMOTED_BY_MISTAKE, flagged(Flag.ISOLATED, onTimeline2(2, -1)));
 
     private static Report onTimeline2(int backend, int upstream) {
         return after(
@@ -98,6 +102,24 @@ final class StrayFollowerTest {
         Report known = onTimeline2(2, -1).with(new Trouble(Trouble.Code.AHEAD_OF_PRIMARY, "", ""));
 
         assertThat(failover(0, true, known, onTimeline2(3, 2)))
+                .as("SAFETY")
+                .isEqualTo(KEEPS_COMMITS);
+    }
+
+    /// Fencing restarts the promoted server as a standby without an upstream.
+    @Test
+    void theRecordShowsItAfterTheIsolation() {
+        Report isolated = flagged(Flag.ISOLATED, onTimeline2(2, -1));
+
+        assertThat(failover(0, true, isolated, onTimeline2(3, 2)))
+                .as("SAFETY")
+                .isEqualTo(KEEPS_COMMITS);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {2, 0, -1})
+    void withoutARecordTheNodeOfThePromotedServerShowsIt(int upstream) {
+        assertThat(failover(0, false, MISTAKEN, onTimeline2(3, upstream)))
                 .as("SAFETY")
                 .isEqualTo(KEEPS_COMMITS);
     }
