@@ -82,11 +82,11 @@ final class InferredHolder implements HolderRule {
     ///
     /// For example, an operator has turned the holder A into an ordinary standby and promoted B, without a failover.
     /// The host of A does not report A as held back, so the leader has to withdraw the permit for A before it can
-    /// permit B.
+    /// permit B. The same applies if a failover has demoted a server that was promoted by mistake and had become the holder.
     private boolean isInTheWayOf(PrimaryRole role) {
         return permits.isLimited()
-                && permits.replaced() == NONE
                 && permits.holder() != NONE
+                && permits.holder() != permits.replaced()
                 && permits.holder() != permits.primary()
                 && !reports.runsAsPrimary(permits.holder())
                 && mayTakeOver(role);
