@@ -330,7 +330,8 @@ final class Faults {
                 && !database.isPromoting()
                 && world.databases.get(primary).isPrimary()) {
             strayed = true;
-            if (world.checker.lastRecord().isInUse() && world.chance.below(2) == 0) {
+            boolean isFenced = world.plan.fenced() || world.checker.lastRecord().isInUse();
+            if (isFenced && world.chance.below(2) == 0) {
                 database.promoteByHand();
             } else {
                 database.strayOff();

@@ -7,6 +7,8 @@ import java.util.Optional;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.pgwatchdog.replication.Order;
 import org.pgwatchdog.replication.rules.Report;
 import org.pgwatchdog.replication.rules.SynchronousMode;
@@ -83,6 +85,53 @@ final class ReplicationScenariosTest extends ScenarioFixture {
                     assertThat(b.isPrimary()).isTrue();
                 };
         passes(planWithoutRecord(3, 1, false), scenario);
+    }
+
+    /// Fencing suspends C, and later restarts it as a standby without an upstream. The primary fails before, during or after these steps.
+    @ParameterizedTest
+    @ValueSource(ints = {0, 100, 1000, 3000, 10_000, 20_000, 60_000})
+    void aMistakenPromotionThatFencingHasEndedDoesNotWinTheFailover(int millis) {
+        Runnable scenario =
+                () -> {
+                    c.promoteByHand();
+                    run.pass(millis);
+                    world.faults.powerOff(a);
+                    run.pass(FAILOVER);
+                    assertThat(b.isPrimary()).as("SAFETY").isTrue();
+                    assertThat(c.isPrimary()).as("SAFETY").isFalse();
+                    world.faults.powerOn(a);
+                };
+        passes(planWithoutRecord(3, 0, true), scenario);
+    }
+
+    @Test
+    void aServerThatIsPromotedBesideThePrimaryIsTerminatedAtOnce() {
+        Runnable scenario =
+                () -> {
+                    c.promoteByHand();
+                    run.pass(2000);
+                    assertThat(c.isPrimary()).isFalse();
+                    assertThat(a.isPrimary()).isTrue();
+                    loseForAWhile(a);
+                };
+        passes(planWithoutRecord(3, 0, true), scenario);
+    }
+
+    /// No node remembers the primary, or what it has found out about C.
+    @Test
+    void aMistakenPromotionDoesNotWinAfterAPowerFailure() {
+        Runnable scenario =
+                () -> {
+                    c.promoteByHand();
+                    run.pass(60_000);
+                    world.databases.forEach(world.faults::powerOff);
+                    run.pass(1000);
+                    world.databases.forEach(world.faults::powerOn);
+                    run.pass(FAILOVER);
+                    assertThat(a.isPrimary() || b.isPrimary()).as("SAFETY").isTrue();
+                    assertThat(c.isPrimary()).as("SAFETY").isFalse();
+                };
+        passes(planWithoutRecord(3, 0, true), scenario);
     }
 
     /// C names no upstream, as after an earlier attempt to fail over, so it looks like a successor.

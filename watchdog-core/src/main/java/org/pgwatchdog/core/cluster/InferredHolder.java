@@ -155,13 +155,21 @@ final class InferredHolder implements HolderRule {
     /// Outdated or detached backends that run as a primary in addition to the holder are stopped.
     ///
     /// For example, A is the holder, and an operator has just promoted the attached standby B by hand. B gets no
-    /// permit, but it is not stopped either. It is left to the health check.
+    /// permit, but it is not stopped either. It is left to the health check, because a script may have promoted it.
+    ///
+    /// With `manage_replication`, the host of B reports the timeline from before such a promotion. B is then stopped if A is the
+    /// cluster's primary, because B would become the holder if A failed first.
     @Override
     public boolean mustStop(int backend) {
         boolean sure = permits.holder() != NONE && reports.runsAsPrimary(permits.holder());
+        boolean isUnwanted =
+                !isAttached(backend)
+                        || (cluster.config().failover().reviewsVotes()
+                                && permits.holder() == permits.primary()
+                                && !reports.isOutdated(permits.holder()));
         return permits.replaced() == NONE
                 && !staysHolder(backend)
-                && (reports.isOutdated(backend) || (sure && !isAttached(backend)));
+                && (reports.isOutdated(backend) || (sure && isUnwanted));
     }
 
     /// Returns the backend of a node that is to be resumed, that is, made the primary again. This is the last primary,
