@@ -118,7 +118,7 @@ final class Timelines {
     /// example, a failover promoted C, and B restored the timeline of C from the archive while it still named A. This
     /// case is recognized because another server on that timeline, here C, has a different upstream.
     ///
-    /// The same applies to the standbys that have followed such a server ([#primaryOf]).
+    /// A standby that has followed a server promoted by mistake is no such exception, and is a stray too ([#primaryOf]).
     private boolean wasPromotedBesideItsPrimary(
             Report one,
             Collection<Report> all,
