@@ -2,6 +2,7 @@ package org.pgwatchdog.itest;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.pgwatchdog.itest.net.Safety;
@@ -15,6 +16,7 @@ class MistakenPromotionIT extends ProcedureScenario {
                     + " WHERE name LIKE $$%.history$$' 2>/dev/null || true";
 
     @Test
+    @Order(1)
     void theServerIsRestartedAsAStandbyAndDoesNotWinTheNextFailover() {
         setSynchronous("off");
         int old = cluster.primary();
