@@ -88,6 +88,15 @@ record DataLoss(
         return isLost(last) && last.timeline() > 0 && last.timeline() < record.timeline();
     }
 
+    /// Whether the most advanced standby is the recorded primary, on the recorded timeline. The lost backend is then the primary only in an
+    /// outdated backend status, as after a power failure. This excludes a successor that has been recorded, but not yet promoted.
+    boolean resumesRecordedPrimary() {
+        return record.isInUse()
+                && furthest.backend() == record.primary()
+                && furthest.timeline() == record.timeline()
+                && !record.replaced().contains(wish.lost());
+    }
+
     private Report sourceOfSettings() {
         return wish.lastPrimary().is(State.PRIMARY) ? wish.lastPrimary() : furthest;
     }

@@ -1159,6 +1159,7 @@ public final class Succession {
     private Optional<String> unmeasuredLoss(DataLoss loss) {
         boolean isUnmeasured =
                 (wish.lastPrimary().backend() < 0 || missedWrites)
+                        && !loss.resumesRecordedPrimary()
                         && loss.unknown().stream()
                                 .anyMatch(one -> loss.isLost(one) && one.timeline() == 0);
         return isUnmeasured && limits.maxLossBytes() >= 0 && !unfenced && !loss.isSynchronous()

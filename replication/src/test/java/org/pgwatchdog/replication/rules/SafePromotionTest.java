@@ -63,6 +63,22 @@ final class SafePromotionTest {
     }
 
     @Test
+    void theRecordedPrimaryDoesNotWaitForOneThatOnlyTheBackendStatusNames() {
+        var record = new ClusterRecord(3, 1, 2, Set.of(), Set.of());
+        Report behind = cutOff(2, 1, 300);
+        succession = failover(Reports.NO_REPORT, -1, false);
+        succession.recordIs(record);
+        assertThat(next(silent(0), after(1, 300, cutOff(1, 2, 500)), behind))
+                .isEqualTo(new Step.Promote(1));
+
+        succession = failover(Reports.NO_REPORT, -1, false);
+        succession.recordIs(new ClusterRecord(3, 1, 1, Set.of(), Set.of()));
+        assertThat(reason(next(silent(0), after(1, 300, cutOff(1, 2, 500)), behind)))
+                .as("the recorded primary has followed a server that was promoted by hand")
+                .contains("could lose more than replication_max_loss");
+    }
+
+    @Test
     void aStrayTimelineIsNeitherCutOffNorChosen() {
         Report stray = after(1, 300, waiting(2, 2, 900, 0));
         assertThat(next(silent(0), waiting(1, 1, 500, 0), stray))
