@@ -324,8 +324,8 @@ public final class LocalFencing
                         .toList();
         if (!until.equals(MonotonicTime.ZERO)) {
             for (int id : backends) {
-                if (!primaries.contains(id) && !allowed.contains(id) && unpermitted.promoted(id)) {
-                    authority.ifPresent(it -> it.promotedByMistake(id));
+                if (!primaries.contains(id) && !allowed.contains(id)) {
+                    notePromotionWithoutPermit(id);
                 }
             }
         }
@@ -337,6 +337,13 @@ public final class LocalFencing
         ending.keySet().removeIf(id -> backends.contains(id) && ended.containsKey(id));
         ended.keySet().removeAll(backends);
         return lost;
+    }
+
+    private synchronized void notePromotionWithoutPermit(int backend) {
+        boolean isMistake = unpermitted.promoted(backend);
+        if (isMistake) {
+            authority.ifPresent(it -> it.promotedByMistake(backend));
+        }
     }
 
     @Override

@@ -105,7 +105,7 @@ public record Details(
         DISCONNECTED,
         /// This server has replayed WAL without files of a tablespace, and has not been rebuilt since.
         LACKS_FILES,
-        /// This isolated server was promoted without an order of its node, and has not become the cluster's primary.
+        /// This isolated server was promoted without a command from its node, and has not become the cluster's primary.
         PROMOTED_BY_MISTAKE
     }
 

@@ -164,8 +164,12 @@ final class Timelines {
     private int primaryOf(Report one, int lost, Epoch epoch) {
         int upstream = upstreamOf(one);
         boolean wasErased = one.has(Flag.ISOLATED) && one.backend() != lost;
-        if (upstream == Report.Receiver.NOBODY ? !wasErased : upstream == lost) {
-            return upstream;
+        boolean hasUpstream = upstream != Report.Receiver.NOBODY;
+        if (hasUpstream && upstream == lost) {
+            return lost;
+        }
+        if (!hasUpstream && !wasErased) {
+            return Report.Receiver.NOBODY;
         }
         long verified = epoch.start().timeline();
         if (verified > 0 && one.timeline() > verified) {

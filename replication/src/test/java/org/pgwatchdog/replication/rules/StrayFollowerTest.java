@@ -36,7 +36,7 @@ final class StrayFollowerTest {
         return after(
                 1,
                 300,
-                upstream < 0 && upstream != Report.Receiver.STRANGER
+                upstream == Report.Receiver.NOBODY
                         ? cutOff(backend, 2, 900)
                         : waiting(backend, 2, 900, upstream));
     }
