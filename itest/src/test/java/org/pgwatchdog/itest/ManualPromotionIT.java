@@ -15,7 +15,6 @@ class ManualPromotionIT extends ProcedureScenario {
     private static final String FILES = "/var/lib/postgresql/15/main/global";
     private static final String PROMOTE = "SELECT pg_promote(false)";
 
-    @Tag("night")
     @Test
     @Order(1)
     void aMistakenPromotionIsUndone() {
