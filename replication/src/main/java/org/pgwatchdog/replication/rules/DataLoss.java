@@ -89,11 +89,13 @@ record DataLoss(
     }
 
     /// Whether the most advanced standby is the recorded primary, on the recorded timeline. The lost backend is then the primary only in an
-    /// outdated backend status, as after a power failure. This excludes a successor that has been recorded, but not yet promoted.
+    /// outdated backend status, as after a power failure. This excludes a successor that has been recorded but not yet promoted, and a cluster in
+    /// which a node has seen a primary on a later timeline.
     boolean resumesRecordedPrimary() {
         return record.isInUse()
                 && furthest.backend() == record.primary()
                 && furthest.timeline() == record.timeline()
+                && wish.lastPrimary().timeline() <= record.timeline()
                 && !record.replaced().contains(wish.lost());
     }
 
