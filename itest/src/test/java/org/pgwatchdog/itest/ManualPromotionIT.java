@@ -63,4 +63,29 @@ class ManualPromotionIT extends ProcedureScenario {
         broken.forEach(
                 id -> cluster.sh(id, "chmod 700 " + FILES + "; pgwatchdog database follow " + id));
     }
+
+    /// The former primary has WAL that it has not sent, so the promotion looks like a mistake.
+    @Tag("night")
+    @Test
+    @Order(4)
+    void aFailoverByHandWhilePgwatchdogIsStoppedIsNotUndone() {
+        int old = cluster.primary();
+        int chosen = (old + 1) % 3;
+        cluster.backends().forEach(id -> cluster.sh(id, "systemctl stop pgwatchdog"));
+        cluster.sh(chosen, STOP);
+        cluster.sql(old, "SET synchronous_commit = local; CREATE TABLE unsent ()");
+        cluster.sh(old, "systemctl kill -s KILL postgresql@15-main");
+        cluster.sh(chosen, "systemctl start postgresql@15-main");
+        cluster.sql(chosen, "SELECT pg_promote()");
+        cluster.sql(chosen, "SET synchronous_commit = local; CREATE TABLE by_hand AS SELECT 1");
+
+        cluster.backends().forEach(id -> cluster.sh(id, "systemctl start pgwatchdog"));
+        cluster.awaitStatus(
+                status -> status.replaceAll("\\s+", " ").contains("began without pgwatchdog"));
+        cluster.sh(chosen, "pgwatchdog database promote --force --to " + chosen);
+
+        client.awaitWrite();
+        assertThat(cluster.primary()).isEqualTo(chosen);
+        assertThat(cluster.sql(chosen, "SELECT count(*) FROM by_hand")).isEqualTo("1");
+    }
 }

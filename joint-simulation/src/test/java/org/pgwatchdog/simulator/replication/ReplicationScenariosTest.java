@@ -134,6 +134,27 @@ final class ReplicationScenariosTest extends ScenarioFixture {
         passes(planWithoutRecord(3, 0, true), scenario);
     }
 
+    /// No node can tell whether clients have committed on B, and A has WAL that B lacks.
+    @Test
+    void aFailoverByHandWhileNoNodeRunsIsNotUndone() {
+        Runnable scenario =
+                () -> {
+                    stall(2000, b, c);
+                    run.pass(1000);
+                    a.crash();
+                    world.hosts.forEach(SimHost::killDaemon);
+                    b.promoteByHand();
+                    run.pass(5000);
+                    world.hosts.forEach(SimHost::startDaemon);
+                    run.pass(FAILOVER);
+                    assertThat(world.databases).as("SAFETY").noneMatch(SimPostgres::isPrimary);
+                    assertThat(world.story)
+                            .anyMatch(line -> line.contains("began without pgwatchdog"));
+                    forcePromotion(leader().daemon.orElseThrow(), c);
+                };
+        assertThat(play(Mutant.NONE, 3, scenario)).isEmpty();
+    }
+
     /// C names no upstream, as after an earlier attempt to fail over, so it looks like a successor.
     @Test
     void aMistakenPromotionDoesNotReplaceTheCommitsThatAnotherStandbyHasConfirmed() {

@@ -355,7 +355,36 @@ public final class Succession {
             }
         }
         return amongPrimaries(elapsed, view, all, strays)
+                .or(() -> unobservedPromotion(strays).map(this::waitFor))
                 .orElseGet(() -> amongStandbys(elapsed, view, all, strays));
+    }
+
+    /// Whether anything may have happened since a node last saw the primary, because the nodes have restarted or have had no quorum.
+    private boolean hasLostSightOfPrimary() {
+        return wish.lastPrimary().backend() < 0 || missedWrites;
+    }
+
+    /// Blocks the failover if a stray timeline may have begun while no node was fencing its server. It can then contain acknowledged commits.
+    ///
+    /// For example, an operator stops pgwatchdog on all hosts, promotes B in place of the crashed primary A, and starts pgwatchdog again.
+    /// A has WAL that B lacks, just as if B had been promoted by mistake, but clients have committed on B.
+    private Optional<Obstacle> unobservedPromotion(List<Report> strays) {
+        if (wish.forced() || !hasLostSightOfPrimary()) {
+            return Optional.empty();
+        }
+        return strays.stream()
+                .filter(one -> one.timeline() > record.timeline())
+                .filter(one -> !isOnOtherFork(one) && !isDiscarded(one))
+                .filter(one -> !Rollback.isLateSuccessor(record, one))
+                .filter(one -> !Timelines.isKnownMistake(one, strays))
+                .filter(one -> !timelines.wasTakenBack(one, wish.lost(), promotions.epoch()))
+                .findFirst()
+                .map(one ->
+                        Obstacle.divergedHistories(
+                                "backend "
+                                        + one.backend()
+                                        + " is on a timeline that began without pgwatchdog, and may have"
+                                        + " committed transactions that the former primary lacks"));
     }
 
     private boolean isStray(Report one, List<Report> copies, ClusterView view) {
@@ -1158,7 +1187,7 @@ public final class Succession {
     /// there is one. The same applies if B was cut off while A continued with the vote of a witness node.
     private Optional<String> unmeasuredLoss(DataLoss loss) {
         boolean isUnmeasured =
-                (wish.lastPrimary().backend() < 0 || missedWrites)
+                hasLostSightOfPrimary()
                         && !loss.resumesRecordedPrimary()
                         && loss.unknown().stream()
                                 .anyMatch(one -> loss.isLost(one) && one.timeline() == 0);

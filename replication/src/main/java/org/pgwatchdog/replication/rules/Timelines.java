@@ -88,6 +88,22 @@ final class Timelines {
                                         || hasBranchedOffBeforeEndOf(one, other));
     }
 
+    /// Whether the node of one of these servers has seen this server's timeline begin by mistake, or has found it beside a running primary.
+    static boolean isKnownMistake(Report one, Collection<Report> servers) {
+        return servers.stream()
+                .filter(other -> other.has(Flag.PROMOTED_BY_MISTAKE) || Strays.isKnownStray(other))
+                .anyMatch(other ->
+                        other.timeline() > 0 && relation(one, other) == Relation.SAME_TIMELINE);
+    }
+
+    /// Whether an operator has made this stray a standby of its former primary again, and has thus given up its timeline.
+    boolean wasTakenBack(Report one, int lost, Epoch epoch) {
+        return one.is(State.STANDBY)
+                && !one.has(Flag.ISOLATED)
+                && upstreamOf(one) >= 0
+                && upstreamOf(one) == primaryOf(one, lost, epoch);
+    }
+
     /// Whether the operator has chosen a server on the lost primary's timeline, and this server has branched off before the end of its WAL.
     private static boolean isOverruled(Report one, Collection<Report> all, Succession.Wish wish) {
         return wish.forced()

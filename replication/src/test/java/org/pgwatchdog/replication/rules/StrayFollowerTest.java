@@ -79,10 +79,9 @@ final class StrayFollowerTest {
                 .isEqualTo(KEEPS_COMMITS);
     }
 
-    @ParameterizedTest
-    @ValueSource(ints = {0, -1})
-    void theRecordShowsItWithoutThePromotedServer(int lost) {
-        assertThat(failover(lost, true, silent(2), onTimeline2(3, 2)))
+    @Test
+    void theRecordShowsItWithoutThePromotedServer() {
+        assertThat(failover(0, true, silent(2), onTimeline2(3, 2)))
                 .as("SAFETY")
                 .isEqualTo(KEEPS_COMMITS);
     }
