@@ -369,11 +369,14 @@ public final class Succession {
     /// For example, an operator stops pgwatchdog on all hosts, promotes B in place of the crashed primary A, and starts pgwatchdog again.
     /// A has WAL that B lacks, just as if B had been promoted by mistake, but clients have committed on B.
     private Optional<Obstacle> unobservedPromotion(List<Report> strays) {
-        if (wish.forced() || !hasLostSightOfPrimary()) {
+        boolean isChosen = wish.forced() && wish.preferred() >= 0;
+        if (isChosen || !hasLostSightOfPrimary()) {
             return Optional.empty();
         }
+        long recorded = Math.max(record.timeline(), promotions.epoch().start().timeline());
+        long lastObserved = Math.max(recorded, wish.lastPrimary().timeline());
         return strays.stream()
-                .filter(one -> one.timeline() > record.timeline())
+                .filter(one -> one.timeline() > lastObserved)
                 .filter(one -> !isOnOtherFork(one) && !isDiscarded(one))
                 .filter(one -> !Rollback.isLateSuccessor(record, one))
                 .filter(one -> !Timelines.isKnownMistake(one, strays))

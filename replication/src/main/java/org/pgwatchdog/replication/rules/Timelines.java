@@ -96,7 +96,7 @@ final class Timelines {
                         other.timeline() > 0 && relation(one, other) == Relation.SAME_TIMELINE);
     }
 
-    /// Whether an operator has made this stray a standby of its former primary again, and has thus given up its timeline.
+    /// Whether this stray is an ordinary standby of the former primary. An operator who configures a promoted server in that way gives up its timeline.
     boolean wasTakenBack(Report one, int lost, Epoch epoch) {
         return one.is(State.STANDBY)
                 && !one.has(Flag.ISOLATED)

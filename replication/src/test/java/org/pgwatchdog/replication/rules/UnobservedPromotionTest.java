@@ -15,6 +15,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.pgwatchdog.replication.epoch.FullRecord;
+import org.pgwatchdog.replication.epoch.Promotions;
+import org.pgwatchdog.replication.report.Circumstances;
 import org.pgwatchdog.replication.rules.Details.Flag;
 import org.pgwatchdog.replication.rules.Succession.Step;
 
@@ -64,6 +66,37 @@ final class UnobservedPromotionTest {
         var wish = new Succession.Wish(-1, chosen, true, Reports.NO_REPORT);
 
         assertThat(next(wish, FORMER, PROMOTED, BEHIND)).isEqualTo(new Step.Promote(chosen));
+    }
+
+    @Test
+    void acceptingALossDoesNotChooseATimeline() {
+        var wish = new Succession.Wish(-1, -1, true, Reports.NO_REPORT);
+
+        assertWaitsFor(1, next(wish, FORMER, PROMOTED, BEHIND));
+    }
+
+    /// Without a record, backend 1 was lost just after its promotion, and backend 0 replaced it on timeline 3.
+    @Test
+    void aTimelineThatAFailoverHasAbandonedIsNotWaitedFor() {
+        Report last = after(1, 300, Reports.primary(0, 3, 700));
+        var succession = new Succession(NAMES, new Succession.Wish(0, -1, false, last));
+        var afterLostQuorum =
+                new Circumstances(
+                        false,
+                        false,
+                        false,
+                        false,
+                        last,
+                        false,
+                        /* missedWrites= */ true,
+                        ClusterRecord.NONE,
+                        Promotions.NONE,
+                        _ -> true,
+                        _ -> false);
+        List<Report> reports = List.of(silent(0), PROMOTED, after(1, 300, cutOff(2, 3, 700)));
+
+        assertThat(succession.decide(Succession.PATIENCE, view(0, 2), reports, afterLostQuorum))
+                .isEqualTo(new Step.Promote(2));
     }
 
     @Test
