@@ -65,7 +65,6 @@ class ManualPromotionIT extends ProcedureScenario {
     }
 
     /// The former primary has WAL that it has not sent, so the promotion looks like a mistake.
-    @Tag("night")
     @Test
     @Order(4)
     void aFailoverByHandWhilePgwatchdogIsStoppedIsNotUndone() {
