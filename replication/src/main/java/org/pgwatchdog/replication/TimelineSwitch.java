@@ -88,17 +88,18 @@ final class TimelineSwitch {
     /// Prepares a standby that has replayed all of its WAL for its promotion, which derives the new timeline from the recovery target.
     ///
     /// If the standby is at the target's switch point, the target becomes an empty ancestor, whose segment lagging standbys will
-    /// request. If it is before that point, the new history would claim WAL that the server lacks, and mislead `pg_rewind`.
+    /// request. At any other position, the new history would claim WAL that the server lacks, and mislead `pg_rewind`. A standby can have a
+    /// target whose switch point it has passed, if it was started with the history file. SQL does not show the target.
     ///
     /// @throws StepFailure if the standby had to be restarted, so that the servers must be compared again
     void preparePromotion(Report before) throws StepFailure, IOException, SessionException {
-        if (files().continuing(replayed(before)).isEmpty() || hasFixedTarget()) {
+        if (descendantsOf(before.timeline()).isEmpty() || hasFixedTarget()) {
             return;
         }
         WalPosition end = replayed(database.session().freshReport());
         completeFirstSegments();
-        for (Map.Entry<Long, List<WalPosition>> later : files().continuing(end).entrySet()) {
-            if (later.getValue().getLast().offset() > end.offset()) {
+        for (Map.Entry<Long, List<WalPosition>> later : descendantsOf(end.timeline()).entrySet()) {
+            if (!beginsAt(later.getValue(), end)) {
                 files().restartOn(end.timeline());
                 throw StepFailure.of(
                         "backend %d was restarted, because it cannot reach timeline %d"
@@ -111,9 +112,8 @@ final class TimelineSwitch {
     /// The same for a standby that accepts no connections. Its recovery target is unknown, so it loses the timelines that it cannot reach.
     void preparePromotionWithoutSql(Report before) throws StepFailure, IOException {
         WalPosition end = WalEnd.of(before);
-        SortedMap<Long, List<WalPosition>> later = files().continuing(end);
-        if (later.values().stream()
-                .anyMatch(history -> history.getLast().offset() > end.offset())) {
+        SortedMap<Long, List<WalPosition>> later = descendantsOf(end.timeline());
+        if (later.values().stream().anyMatch(history -> !beginsAt(history, end))) {
             files().restartWithout(later);
             throw StepFailure.of(
                     "backend %d was restarted, because it cannot reach timeline %d"
@@ -123,6 +123,16 @@ final class TimelineSwitch {
         for (Map.Entry<Long, List<WalPosition>> timeline : later.entrySet()) {
             files().createFirstSegment(timeline.getKey(), timeline.getValue());
         }
+    }
+
+    private SortedMap<Long, List<WalPosition>> descendantsOf(long timeline)
+            throws StepFailure, IOException {
+        return files().continuing(new WalPosition(timeline, 0));
+    }
+
+    /// Whether the timeline with this history follows directly on the WAL up to this position.
+    private static boolean beginsAt(List<WalPosition> history, WalPosition end) {
+        return history.contains(end) && history.getLast().offset() == end.offset();
     }
 
     /// Restarts a standby without the split record at which the primary's timeline has branched off, and points it at that primary. Its
