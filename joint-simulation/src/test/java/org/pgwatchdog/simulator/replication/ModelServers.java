@@ -153,9 +153,9 @@ final class ModelServers implements ComparedServers {
                 .orElse(-1);
     }
 
-    /// Chooses an operation that is possible now.
-    Operation draw() {
-        return world.chance.pick(
+    /// Chooses an operation that is possible now, if there is one.
+    Optional<Operation> draw() {
+        List<Operation> possible =
                 Stream.concat(
                                 Stream.of(Kind.values()),
                                 Collections.nCopies(4, Kind.COMMIT).stream())
@@ -163,13 +163,34 @@ final class ModelServers implements ComparedServers {
                                 world.databases.stream()
                                         .filter(one -> isPossible(kind, one))
                                         .map(one -> new Operation(kind, one.id)))
-                        .toList());
+                        .toList();
+        return possible.isEmpty() ? Optional.empty() : Optional.of(world.chance.pick(possible));
     }
 
+    /// The LSNs at which later timelines, whose history files this standby can read, have left its timeline.
+    private LongStream switchPoints(SimPostgres server) {
+        return world.databases.stream()
+                .map(one -> one.branch)
+                .filter(one -> one.number <= server.newestKnown || world.archived.contains(one))
+                .flatMap(one -> one.ends().stream())
+                .filter(end -> end.timeline() == server.branch.number)
+                .mapToLong(WalPosition::offset);
+    }
+
+    /// The model has no recovery target timeline, so it cannot show a restart beyond a switch point, or a promotion before one.
+    /// `DivergedRestartTest` and `LostSuccessorTest` run pgwatchdog on real servers in these states.
     private boolean isPossible(Kind kind, SimPostgres server) {
         boolean standby = server.runs() && server.standby;
         boolean atTarget = server.replayed >= server.recoveryTarget;
         boolean intact = server.validEnd() == server.end;
+        boolean restartable =
+                standby
+                        && switchPoints(server)
+                                .allMatch(it -> it >= server.end * Branch.RECORD_BYTES);
+        boolean promotable =
+                primary().isEmpty()
+                        && switchPoints(server)
+                                .allMatch(it -> it <= server.replayed * Branch.RECORD_BYTES);
         return switch (kind) {
             case COMMIT ->
                     server.isPrimary()
@@ -180,10 +201,10 @@ final class ModelServers implements ComparedServers {
                                                     && world.checker.promotions() > 1);
             case SWITCH_WAL, BREAK_ARCHIVE, RESET_ALL, RELOAD -> server.isPrimary();
             case CRASH -> server.isPrimary() && world.checker.promotions() < 2;
-            case RESTART -> standby;
-            case RESTART_WITH_TARGET -> standby && intact && nextCommit(server).isPresent();
+            case RESTART -> restartable;
+            case RESTART_WITH_TARGET -> restartable && intact && nextCommit(server).isPresent();
             case PAUSE -> standby && server.streams() && !server.paused && !atTarget;
-            case RESUME -> standby && (atTarget ? primary().isEmpty() : server.paused);
+            case RESUME -> standby && (atTarget ? promotable : server.paused);
             case DAMAGE ->
                     standby
                             && server.paused
@@ -191,7 +212,7 @@ final class ModelServers implements ComparedServers {
                             && nextCommit(server).orElse(SimPostgres.NEVER) <= server.end;
             case CUT_OFF -> standby && server.source >= 0;
             case FOLLOW -> standby && primary().filter(it -> it.id != server.source).isPresent();
-            case PROMOTE -> standby && primary().isEmpty();
+            case PROMOTE -> standby && promotable;
             case START,
                     CRASH_WITHIN_RECORD,
                     WRITE_NEXT_SEGMENT,

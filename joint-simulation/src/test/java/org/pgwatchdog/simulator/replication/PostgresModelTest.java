@@ -7,9 +7,11 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
-import java.util.function.IntFunction;
+import java.util.Optional;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -112,26 +114,32 @@ final class PostgresModelTest {
     void randomOperationsHaveTheSameEffects(long seed) throws Exception {
         for (Path programs : INSTALLATIONS) {
             var model = new ModelServers(seed);
-            compare(programs, model, LENGTH, _ -> model.draw());
+            compare(
+                    programs,
+                    model,
+                    Stream.generate(model::draw)
+                            .limit(LENGTH)
+                            .takeWhile(Optional::isPresent)
+                            .map(Optional::orElseThrow)
+                            .iterator());
         }
     }
 
     private void compare(String script) throws Exception {
         List<Operation> operations = Operation.parse(script);
         for (Path programs : INSTALLATIONS) {
-            compare(programs, new ModelServers(0), operations.size(), operations::get);
+            compare(programs, new ModelServers(0), operations.iterator());
         }
     }
 
-    private void compare(
-            Path programs, ModelServers model, int length, IntFunction<Operation> operations)
+    private void compare(Path programs, ModelServers model, Iterator<Operation> operations)
             throws Exception {
         done.clear();
         try (var real = new RealServers(programs)) {
             real.prepare();
             awaitAgreement(programs, model, real);
-            for (int index = 0; index < length; index++) {
-                Operation next = operations.apply(index);
+            while (operations.hasNext()) {
+                Operation next = operations.next();
                 done.add(next);
                 real.apply(next, model.nextCommitIndex(next.server()));
                 model.apply(next);
