@@ -55,6 +55,8 @@ class OneConfigurationIT {
                                                 !text.contains(
                                                                 "replication_max_loss = '2MB'   # restart pending on pg1, pg2\n")
                                                         || text.contains("DIFFERS")));
+                // A host also leaves that list while its daemon is restarting.
+                var _ = cluster.awaitSound();
                 hosts.type(3, "pgwatchdog config restart");
 
                 for (int host : List.of(2, 3)) {
