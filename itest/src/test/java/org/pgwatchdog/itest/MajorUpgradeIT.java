@@ -122,7 +122,8 @@ class MajorUpgradeIT extends ProcedureScenario {
         // The cluster detaches the primary only while a standby still answers.
         cluster.type(moved, PAGE, "remove the new server.");
         cluster.awaitStatus(status -> status.matches("(?s).*\n" + moved + " +pg\\d:5432 +down .*"));
-        standbys.forEach(id -> cluster.type(id, PAGE, "remove the new server."));
+        // Backend 0 goes last, because the record would adopt it if it had been detached.
+        standbys.reversed().forEach(id -> cluster.type(id, PAGE, "remove the new server."));
         client.forget(client.acknowledged().stream().skip(rowsOfVersion15).toList());
         typeOnAll(PAGE, "start the old server.");
         assertThat(
