@@ -78,6 +78,8 @@ class ManualPromotionIT extends ProcedureScenario {
         cluster.sql(chosen, "SELECT pg_promote()");
         cluster.sql(chosen, "SET synchronous_commit = local; CREATE TABLE by_hand AS SELECT 1");
 
+        // The manual requires this order.
+        cluster.sh(chosen, "systemctl start pgwatchdog");
         cluster.backends().forEach(id -> cluster.sh(id, "systemctl start pgwatchdog"));
         cluster.awaitStatus(
                 status -> status.replaceAll("\\s+", " ").contains("began without pgwatchdog"));
