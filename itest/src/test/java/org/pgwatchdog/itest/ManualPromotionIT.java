@@ -65,6 +65,7 @@ class ManualPromotionIT extends ProcedureScenario {
     }
 
     /// The former primary has WAL that it has not sent, so the promotion looks like a mistake.
+    @Tag("night")
     @Test
     @Order(4)
     void aFailoverByHandWhilePgwatchdogIsStoppedIsNotUndone() {
