@@ -101,28 +101,30 @@ final class TimelineSwitch {
         for (Map.Entry<Long, List<WalPosition>> later : descendantsOf(end.timeline()).entrySet()) {
             if (!beginsAt(later.getValue(), end)) {
                 files().restartOn(end.timeline());
-                throw StepFailure.of(
-                        "backend %d was restarted, because it cannot reach timeline %d"
-                                .formatted(before.backend(), later.getKey()));
+                throw restarted(before, later.getKey());
             }
             files().createFirstSegment(later.getKey(), later.getValue());
         }
     }
 
-    /// The same for a standby that accepts no connections. Its recovery target is unknown, so it loses the timelines that it cannot reach.
+    /// The same for a standby that accepts no connections. Its recovery target is unknown, so it is restarted without the later timelines.
     void preparePromotionWithoutSql(Report before) throws StepFailure, IOException {
         WalPosition end = WalEnd.of(before);
         SortedMap<Long, List<WalPosition>> later = descendantsOf(end.timeline());
         if (later.values().stream().anyMatch(history -> !beginsAt(history, end))) {
             files().restartWithout(later);
-            throw StepFailure.of(
-                    "backend %d was restarted, because it cannot reach timeline %d"
-                            .formatted(before.backend(), later.lastKey()));
+            throw restarted(before, later.lastKey());
         }
         completeFirstSegments();
         for (Map.Entry<Long, List<WalPosition>> timeline : later.entrySet()) {
             files().createFirstSegment(timeline.getKey(), timeline.getValue());
         }
+    }
+
+    private static StepFailure restarted(Report standby, long timeline) {
+        return StepFailure.of(
+                "backend %d was restarted, because its WAL does not end where timeline %d begins"
+                        .formatted(standby.backend(), timeline));
     }
 
     private SortedMap<Long, List<WalPosition>> descendantsOf(long timeline)

@@ -360,7 +360,7 @@ public final class Succession {
     }
 
     /// Whether anything may have happened since a node last saw the primary, because the nodes have restarted or have had no quorum.
-    private boolean hasLostSightOfPrimary() {
+    private boolean hasObservationGap() {
         return wish.lastPrimary().backend() < 0 || missedWrites;
     }
 
@@ -369,8 +369,7 @@ public final class Succession {
     /// For example, an operator stops pgwatchdog on all hosts, promotes B in place of the crashed primary A, and starts pgwatchdog again.
     /// A has WAL that B lacks, just as if B had been promoted by mistake, but clients have committed on B.
     private Optional<Obstacle> unobservedPromotion(List<Report> strays) {
-        boolean isChosen = wish.forced() && wish.preferred() >= 0;
-        if (isChosen || !hasLostSightOfPrimary()) {
+        if (hasOperatorChosen() || !hasObservationGap()) {
             return Optional.empty();
         }
         long recorded = Math.max(record.timeline(), promotions.epoch().start().timeline());
@@ -380,7 +379,8 @@ public final class Succession {
                 .filter(one -> !isOnOtherFork(one) && !isDiscarded(one))
                 .filter(one -> !Rollback.isLateSuccessor(record, one))
                 .filter(one -> !Timelines.isKnownMistake(one, strays))
-                .filter(one -> !timelines.wasTakenBack(one, wish.lost(), promotions.epoch()))
+                .filter(one ->
+                        !timelines.isStandbyOfFormerPrimary(one, wish.lost(), promotions.epoch()))
                 .findFirst()
                 .map(one ->
                         Obstacle.divergedHistories(
@@ -428,6 +428,11 @@ public final class Succession {
         return (wish.forced() && record.forked().contains(wish.preferred()))
                 ? (!isForced(one) || one.is(State.PRIMARY))
                 : record.forked().contains(one.backend());
+    }
+
+    /// Whether the operator has named the successor with `--force --to`.
+    private boolean hasOperatorChosen() {
+        return wish.forced() && wish.preferred() >= 0;
     }
 
     private boolean isForced(Report one) {
@@ -554,7 +559,7 @@ public final class Succession {
                         .map(WalEnd::replayable)
                         .toList();
         return Rollback.obstacle(record)
-                .filter(_ -> !wish.forced() || wish.preferred() < 0)
+                .filter(_ -> !hasOperatorChosen())
                 .map(this::waitFor)
                 .orElseGet(() ->
                         awaitingReplay(amongSettled(elapsed, view, all, strays, settled), all));
@@ -813,14 +818,15 @@ public final class Succession {
             return Optional.of(recorded);
         }
         String last = wish.lastPrimary().systemId();
-        boolean isChosen = wish.forced() && wish.preferred() >= 0;
-        if (!last.isEmpty() && !(isChosen && isGone(last, reports))) {
+        if (!last.isEmpty() && !(hasOperatorChosen() && isGone(last, reports))) {
             return Optional.of(last);
         }
         List<String> ids =
                 reports.stream()
                         .filter(one ->
-                                one.answers() && (!isChosen || one.backend() == wish.preferred()))
+                                one.answers()
+                                        && (!hasOperatorChosen()
+                                                || one.backend() == wish.preferred()))
                         .map(Report::systemId)
                         .distinct()
                         .toList();
@@ -1190,7 +1196,7 @@ public final class Succession {
     /// there is one. The same applies if B was cut off while A continued with the vote of a witness node.
     private Optional<String> unmeasuredLoss(DataLoss loss) {
         boolean isUnmeasured =
-                hasLostSightOfPrimary()
+                hasObservationGap()
                         && !loss.resumesRecordedPrimary()
                         && loss.unknown().stream()
                                 .anyMatch(one -> loss.isLost(one) && one.timeline() == 0);

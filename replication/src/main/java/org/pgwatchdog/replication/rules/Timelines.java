@@ -72,12 +72,7 @@ final class Timelines {
     /// once fencing has restarted the promoted server, because an isolated standby has none.
     private static boolean isOnMistakenTimeline(
             Report one, Collection<Report> all, ClusterView view, Report last) {
-        boolean isMistaken =
-                all.stream()
-                        .filter(other ->
-                                other.has(Flag.PROMOTED_BY_MISTAKE) && other.timeline() > 0)
-                        .anyMatch(other -> relation(one, other) == Relation.SAME_TIMELINE);
-        return isMistaken
+        return sharesTimeline(one, all, other -> other.has(Flag.PROMOTED_BY_MISTAKE))
                 && Stream.concat(Stream.of(last), all.stream())
                         .filter(other -> other.timeline() > 0)
                         .filter(other ->
@@ -90,14 +85,23 @@ final class Timelines {
 
     /// Whether the node of one of these servers has seen this server's timeline begin by mistake, or has found it beside a running primary.
     static boolean isKnownMistake(Report one, Collection<Report> servers) {
+        return sharesTimeline(
+                one,
+                servers,
+                other -> other.has(Flag.PROMOTED_BY_MISTAKE) || Strays.isKnownStray(other));
+    }
+
+    /// Whether this server is on the timeline of one of the selected servers.
+    private static boolean sharesTimeline(
+            Report one, Collection<Report> servers, Predicate<Report> selected) {
         return servers.stream()
-                .filter(other -> other.has(Flag.PROMOTED_BY_MISTAKE) || Strays.isKnownStray(other))
+                .filter(selected)
                 .anyMatch(other ->
                         other.timeline() > 0 && relation(one, other) == Relation.SAME_TIMELINE);
     }
 
-    /// Whether this stray is an ordinary standby of the former primary. An operator who configures a promoted server in that way gives up its timeline.
-    boolean wasTakenBack(Report one, int lost, Epoch epoch) {
+    /// Whether this stray is an ordinary standby of the former primary. An operator who configures a promoted server in that way has decided to discard its timeline.
+    boolean isStandbyOfFormerPrimary(Report one, int lost, Epoch epoch) {
         return one.is(State.STANDBY)
                 && !one.has(Flag.ISOLATED)
                 && upstreamOf(one) >= 0
