@@ -71,15 +71,8 @@ final class DivergedRestartTest {
     /// Promotes backend 1 while the host of backend 2, which has one more row, is down.
     private static void divergeBackend2(Faults faults) throws Exception {
         Trio trio = faults.trio();
-        trio.paused = true;
-        trio.stop(2, "fast");
-        trio.awaitRecord(0, 1);
-        trio.sql(0, "SELECT pg_logical_emit_message(true, '', '')");
-        trio.cutOff(1);
-        trio.sql(0, "SET synchronous_commit = local; INSERT INTO written VALUES (99)");
-        faults.writeWal(0, 300);
-        faults.lose(0);
-        trio.sh("cp d0/pg_wal/0* d2/pg_wal/");
+        faults.losePrimaryWithBackend2Ahead(
+                "SET synchronous_commit = local; INSERT INTO written VALUES (99)");
         trio.stopNode(2);
         trio.attached.remove(2);
         faults.failOver(1, "1");

@@ -59,6 +59,23 @@ record Faults(Trio trio) implements AutoCloseable {
         trio.loseForGood(id);
     }
 
+    /// Loses backend 0 while the stopped backend 2 has WAL that backend 1 lacks.
+    ///
+    /// @param statements what backend 0 executes in that WAL
+    void losePrimaryWithBackend2Ahead(String... statements) throws Exception {
+        trio.paused = true;
+        trio.stop(2, "fast");
+        trio.awaitRecord(0, 1);
+        trio.sql(0, "SELECT pg_logical_emit_message(true, '', '')");
+        trio.cutOff(1);
+        for (String statement : statements) {
+            trio.sql(0, statement);
+        }
+        writeWal(0, 300);
+        lose(0);
+        trio.sh("cp d0/pg_wal/0* d2/pg_wal/");
+    }
+
     void bringBack(int id) throws Exception {
         trio.sh("mv d%1$d/global/lost d%1$d/global/pg_control".formatted(id));
     }

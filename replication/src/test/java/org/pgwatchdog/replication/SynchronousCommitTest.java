@@ -114,23 +114,11 @@ final class SynchronousCommitTest {
 
     /// Promotes backend 1 while backend 2, which is not synchronous, is stopped with further WAL in the same segment.
     private static void divergeBackend2(Faults faults) throws Exception {
-        losePrimaryWithBackend2Ahead(faults);
+        faults.losePrimaryWithBackend2Ahead();
         faults.trio().loseForGood(2);
         faults.trio().attached.remove(2);
         faults.failOver(1, "1");
         faults.bringBack(2);
-    }
-
-    static void losePrimaryWithBackend2Ahead(Faults faults) throws Exception {
-        Trio trio = faults.trio();
-        trio.paused = true;
-        trio.stop(2, "fast");
-        trio.awaitRecord(0, 1);
-        trio.sql(0, "SELECT pg_logical_emit_message(true, '', '')");
-        trio.cutOff(1);
-        faults.writeWal(0, 300);
-        faults.lose(0);
-        trio.sh("cp d0/pg_wal/0* d2/pg_wal/");
     }
 
     /// The test sends the status message that the WAL receiver of a diverged server would send.

@@ -67,7 +67,7 @@ final class UnreplayedWalTest {
     void aStandbyWithUnreplayedWalBeyondTheSwitchPointIsRewoundBeforeItConnects() throws Exception {
         try (Faults faults = Faults.inSynchronousCluster()) {
             Trio trio = faults.trio();
-            SynchronousCommitTest.losePrimaryWithBackend2Ahead(faults);
+            faults.losePrimaryWithBackend2Ahead();
             trio.sh("echo \"recovery_min_apply_delay = '1h'\" >>d2/postgresql.auto.conf");
             trio.start(2);
 
