@@ -16,8 +16,9 @@ import org.pgwatchdog.itest.net.Await;
 import org.pgwatchdog.itest.net.Safety;
 import org.pgwatchdog.itest.systemd.ManualPage;
 
-/// The procedures of docs/operate/hosts-by-hand.md.
+/// The procedures of docs/operate/hosts-by-hand.md. In CI, [MembersIT] adds and replaces hosts.
 @RunsDatabases
+@Tag("night")
 class HostChangesIT extends ProcedureScenario {
     private static final ManualPage PAGE = new ManualPage("operate/hosts-by-hand.md");
     private static final String INSTALL = "apt install ./pgwatchdog_*.deb";
@@ -35,7 +36,6 @@ class HostChangesIT extends ProcedureScenario {
     }
 
     /// In CI, [LostMajorityIT] follows this procedure.
-    @Tag("night")
     @Test
     @Order(1)
     void firstHostIsReplacedByAnEmptyOneWithTheSameAddress() {
@@ -59,7 +59,6 @@ class HostChangesIT extends ProcedureScenario {
     }
 
     /// In CI, [ConfigurationIT] follows this procedure.
-    @Tag("night")
     @Test
     @Order(2)
     void hostIsReplacedByOneWithTheSameNameAndAnotherAddress() {
@@ -80,7 +79,6 @@ class HostChangesIT extends ProcedureScenario {
     }
 
     /// In CI, [ConfigurationIT] replaces a host, and the next step changes the list of nodes.
-    @Tag("night")
     @Test
     @Order(3)
     void hostIsReplacedByOneWithAnotherName() {
