@@ -65,7 +65,7 @@ class ManualPromotionIT extends ProcedureScenario {
     }
 
     /// The former primary has WAL that it has not sent, so the promotion looks like a mistake.
-    @Tag("night")
+    /// Without the second step, the chosen server is the one that the first step has promoted by mistake.
     @Test
     @Order(4)
     void aFailoverByHandWhilePgwatchdogIsStoppedIsNotUndone() {
@@ -79,8 +79,6 @@ class ManualPromotionIT extends ProcedureScenario {
         cluster.sql(chosen, "SELECT pg_promote()");
         cluster.sql(chosen, "SET synchronous_commit = local; CREATE TABLE by_hand AS SELECT 1");
 
-        // The manual requires this order.
-        cluster.sh(chosen, "systemctl start pgwatchdog");
         cluster.backends().forEach(id -> cluster.sh(id, "systemctl start pgwatchdog"));
         cluster.awaitStatus(
                 status -> status.replaceAll("\\s+", " ").contains("began without pgwatchdog"));

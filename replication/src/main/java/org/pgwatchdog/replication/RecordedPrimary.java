@@ -175,9 +175,9 @@ record RecordedPrimary(ClusterServers databases, Cluster cluster) implements Rec
     }
 
     @Override
-    public void promotedByMistake(int backend) {
+    public void promotedByMistake(int backend, boolean mistaken) {
         databases.local().stream()
                 .filter(one -> one.member().backend() == backend)
-                .forEach(one -> one.promotedByMistake(true));
+                .forEach(one -> one.promotedByMistake(mistaken));
     }
 }

@@ -1,6 +1,6 @@
 package org.pgwatchdog.daemon.failover;
 
-import java.util.Set;
+import java.util.Map;
 import org.pgwatchdog.database.PrimaryFence;
 import org.pgwatchdog.database.control.Fence;
 
@@ -26,9 +26,9 @@ public interface FencedHost {
     /// Whether a server that is not running has ended without a shutdown.
     boolean hasCrashed(int backend);
 
-    /// Returns the servers that were last stored as promoted by mistake.
-    Set<Integer> mistakenPromotions();
+    /// Returns the servers that were last stored as promoted by mistake, each with the timeline that it began, or zero if that is unknown.
+    Map<Integer, Integer> mistakenPromotions();
 
     /// Stores these servers for the next process. One thread may call this at a time.
-    void storeMistakenPromotions(Set<Integer> backends);
+    void storeMistakenPromotions(Map<Integer, Integer> timelines);
 }

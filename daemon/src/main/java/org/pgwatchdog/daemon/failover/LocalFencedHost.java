@@ -3,8 +3,8 @@ package org.pgwatchdog.daemon.failover;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import org.pgwatchdog.daemon.service.FenceDropIn;
 import org.pgwatchdog.daemon.wiring.VipGuards;
 import org.pgwatchdog.database.MaintenanceMarker;
@@ -92,12 +92,12 @@ final class LocalFencedHost implements FencedHost {
     }
 
     @Override
-    public Set<Integer> mistakenPromotions() {
+    public Map<Integer, Integer> mistakenPromotions() {
         return markers.stored();
     }
 
     @Override
-    public void storeMistakenPromotions(Set<Integer> backends) {
-        markers.store(backends);
+    public void storeMistakenPromotions(Map<Integer, Integer> timelines) {
+        markers.store(timelines);
     }
 }

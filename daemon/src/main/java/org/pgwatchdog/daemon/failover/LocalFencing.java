@@ -138,7 +138,7 @@ public final class LocalFencing
             unpermitted.restore(given.mistakenPromotions());
             suspended = maintenance;
         }
-        authority.ifPresent(it -> given.mistakenPromotions().forEach(it::promotedByMistake));
+        given.mistakenPromotions().keySet().forEach(id -> tellFailovers(id, true));
         if (!maintenance) {
             startFence();
         }
@@ -310,6 +310,23 @@ public final class LocalFencing
                 .map(PrimaryFence.Server::backend)
                 .filter(host()::hasCrashed)
                 .forEach(died::accept);
+        reviewMistakes();
+    }
+
+    /// Runs on the thread that notes the promotions, so that none is noted between reading a timeline and comparing it.
+    private void reviewMistakes() {
+        Set<Integer> mistaken;
+        synchronized (this) {
+            mistaken = unpermitted.mistaken().keySet();
+        }
+        for (int id : mistaken) {
+            int timeline = host().newestTimeline(id);
+            synchronized (this) {
+                if (unpermitted.reviewMistake(id, timeline)) {
+                    tellFailovers(id, false);
+                }
+            }
+        }
     }
 
     /// Takes note of the primaries that run now.
@@ -322,10 +339,11 @@ public final class LocalFencing
                         .filter(server -> !backends.contains(server.backend()))
                         .filter(server -> !ending.containsKey(server.backend()))
                         .toList();
-        if (!until.equals(MonotonicTime.ZERO)) {
+        // The first report shows no promotion, even if it arrives after a permit.
+        if (looked.isDone() && !until.equals(MonotonicTime.ZERO)) {
             for (int id : backends) {
                 if (!primaries.contains(id) && !allowed.contains(id)) {
-                    notePromotionWithoutPermit(id);
+                    tellFailovers(id, unpermitted.promoted(id));
                 }
             }
         }
@@ -339,11 +357,8 @@ public final class LocalFencing
         return lost;
     }
 
-    private synchronized void notePromotionWithoutPermit(int backend) {
-        boolean isMistake = unpermitted.promoted(backend);
-        if (isMistake) {
-            authority.ifPresent(it -> it.promotedByMistake(backend));
-        }
+    private void tellFailovers(int backend, boolean isMistaken) {
+        authority.ifPresent(it -> it.promotedByMistake(backend, isMistaken));
     }
 
     @Override

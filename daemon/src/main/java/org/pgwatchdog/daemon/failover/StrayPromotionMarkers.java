@@ -1,11 +1,12 @@
 package org.pgwatchdog.daemon.failover;
 
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Set;
+import java.util.Map;
 import java.util.stream.Collectors;
 import org.pgwatchdog.command.files.DurableFiles;
 import org.pgwatchdog.command.time.Task;
@@ -13,15 +14,17 @@ import org.pgwatchdog.daemon.files.OwnFiles;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// An empty file in `state_dir` for each server of this host that was promoted by mistake, so that [UnpermittedPrimaries]
-/// still knows it after a restart of the daemon. Not thread-safe.
+/// A file in `state_dir` for each server of this host that was promoted by mistake, so that [UnpermittedPrimaries]
+/// still knows it after a restart of the daemon. It contains the timeline that the promotion began. Release 0.3.0 leaves it empty,
+/// and ignores its contents. Not thread-safe.
 final class StrayPromotionMarkers {
     private static final Logger LOG = LoggerFactory.getLogger(StrayPromotionMarkers.class);
     private static final Duration DISK_MAX = Duration.ofSeconds(1);
+    private static final int BYTES_MAX = 64;
 
     private final Path directory;
     private final List<Integer> backends;
-    private Set<Integer> stored;
+    private Map<Integer, Integer> stored;
 
     /// Reads the markers of these backends.
     StrayPromotionMarkers(Path directory, List<Integer> backends) {
@@ -30,15 +33,25 @@ final class StrayPromotionMarkers {
         this.stored =
                 backends.stream()
                         .filter(id -> Files.exists(fileOf(id)))
-                        .collect(Collectors.toSet());
+                        .collect(Collectors.toMap(id -> id, this::timelineOf));
     }
 
-    Set<Integer> stored() {
+    /// Returns zero if the marker names no timeline.
+    private int timelineOf(int backend) {
+        try {
+            byte[] text = OwnFiles.read(fileOf(backend), BYTES_MAX);
+            return Integer.parseUnsignedInt(new String(text, StandardCharsets.US_ASCII).strip());
+        } catch (IOException | NumberFormatException _) {
+            return 0;
+        }
+    }
+
+    Map<Integer, Integer> stored() {
         return stored;
     }
 
-    /// Makes the markers agree with this set. Blocks for a limited time; the next call repeats a write that has failed.
-    void store(Set<Integer> mistaken) {
+    /// Makes the markers agree with these timelines. Blocks for a limited time; the next call repeats a write that has failed.
+    void store(Map<Integer, Integer> mistaken) {
         if (!mistaken.equals(stored)
                 && Task.start("mistake-markers", () -> write(mistaken))
                         .await(DISK_MAX)
@@ -47,11 +60,11 @@ final class StrayPromotionMarkers {
         }
     }
 
-    private boolean write(Set<Integer> mistaken) {
+    private boolean write(Map<Integer, Integer> mistaken) {
         try {
             for (int id : backends) {
-                if (mistaken.contains(id)) {
-                    OwnFiles.replace(fileOf(id), "");
+                if (mistaken.containsKey(id)) {
+                    OwnFiles.replace(fileOf(id), mistaken.get(id) + "\n");
                 } else {
                     DurableFiles.delete(fileOf(id));
                 }

@@ -1,6 +1,8 @@
 package org.pgwatchdog.daemon.failover;
 
+import java.util.HashMap;
 import java.util.HashSet;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.IntPredicate;
 
@@ -12,7 +14,9 @@ import java.util.function.IntPredicate;
 final class UnpermittedPrimaries {
     private final IntPredicate isMistake;
     private final Set<Integer> unpermitted = new HashSet<>();
-    private final Set<Integer> mistaken = new HashSet<>();
+
+    /// The timeline that each mistaken promotion has begun; zero until it is known.
+    private final Map<Integer, Integer> mistaken = new HashMap<>();
 
     /// @param isMistake whether a promotion of this backend that has just been seen must be a mistake; false where scripts or
     ///     other tools promote servers
@@ -24,19 +28,19 @@ final class UnpermittedPrimaries {
     UnpermittedPrimaries copy() {
         UnpermittedPrimaries copy = new UnpermittedPrimaries(isMistake);
         copy.unpermitted.addAll(unpermitted);
-        copy.mistaken.addAll(mistaken);
+        copy.mistaken.putAll(mistaken);
         return copy;
     }
 
-    /// The servers that were promoted by mistake and have had no permit since.
-    Set<Integer> mistaken() {
-        return Set.copyOf(mistaken);
+    /// The servers that were promoted by mistake and have had no permit since, each with the timeline that it began.
+    Map<Integer, Integer> mistaken() {
+        return Map.copyOf(mistaken);
     }
 
     /// Takes over the [#mistaken] servers of an earlier process.
-    void restore(Set<Integer> backends) {
-        unpermitted.addAll(backends);
-        mistaken.addAll(backends);
+    void restore(Map<Integer, Integer> timelines) {
+        unpermitted.addAll(timelines.keySet());
+        mistaken.putAll(timelines);
     }
 
     /// The server has become a primary without a permit.
@@ -46,22 +50,41 @@ final class UnpermittedPrimaries {
         unpermitted.add(backend);
         boolean isMistaken = isMistake.test(backend);
         if (isMistaken) {
-            mistaken.add(backend);
+            mistaken.put(backend, 0);
+        } else {
+            mistaken.remove(backend);
         }
         return isMistaken;
+    }
+
+    /// Forgets a mistake if the server has left its timeline, because it was rewound, copied or promoted again. The mistake would
+    /// otherwise be held against a later timeline, which can contain acknowledged commits.
+    ///
+    /// @param timeline the newest timeline in the server's files; zero if it is unknown
+    /// @return whether a mistake was forgotten
+    boolean reviewMistake(int backend, int timeline) {
+        mistaken.replace(backend, 0, timeline);
+        if (timeline == 0 || mistaken.getOrDefault(backend, timeline) == timeline) {
+            return false;
+        }
+        return forget(backend);
     }
 
     /// The server runs as a primary and has a permit.
     ///
     /// @return whether this changes the timeline to report for it
     boolean permitted(int backend) {
+        return forget(backend);
+    }
+
+    private boolean forget(int backend) {
         unpermitted.remove(backend);
-        return mistaken.remove(backend);
+        return mistaken.remove(backend) != null;
     }
 
     /// The timeline to report for a running primary.
     int timelineOfRunning(int backend, FencedHost host) {
-        return mistaken.contains(backend)
+        return mistaken.containsKey(backend)
                 ? host.timelineBeforeNewest(backend)
                 : host.newestTimeline(backend);
     }

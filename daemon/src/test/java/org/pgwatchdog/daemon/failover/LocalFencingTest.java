@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
@@ -21,7 +22,7 @@ import org.pgwatchdog.database.Outcome;
 import org.pgwatchdog.database.PrimaryFence;
 import org.pgwatchdog.database.control.Fence;
 
-/// What the core learns while backend 0 is demoted in a switchover.
+/// What the core learns while backend 0 is demoted in a switchover, and which promotions count as mistakes.
 final class LocalFencingTest {
     private static final PrimaryRole ROLE = new PrimaryRole(0, 3);
 
@@ -39,9 +40,10 @@ final class LocalFencingTest {
                                         : events.add(event);
                     },
                     _ -> {},
-                    _ -> false,
+                    _ -> true,
                     Optional.empty());
     private volatile boolean isListedAsFormerPrimary;
+    private volatile Map<Integer, Integer> mistaken = Map.of();
 
     @Test
     void aServerStaysHeldBackWhileItsStartCommandRuns() throws Exception {
@@ -87,6 +89,38 @@ final class LocalFencingTest {
         assertThat(events)
                 .containsOnly(new Event.DatabasesGuarded(List.of(0), List.of(), List.of()));
         demotion.complete(new Outcome.Failed("the disk hangs"));
+    }
+
+    @Test
+    void aPromotionWithoutAPermitIsStoredWithItsTimeline() {
+        fencing.start(new Host());
+        observe(Set.of());
+        fencing.permit(List.of(), MonotonicTime.NEVER);
+
+        observe(Set.of(0));
+
+        assertThat(mistaken).isEqualTo(Map.of(0, ROLE.timeline()));
+    }
+
+    /// The first report can take longer than the election if the disk is slow.
+    @Test
+    void aPrimaryInTheFirstReportWasNotPromotedByMistake() {
+        fencing.permit(List.of(), MonotonicTime.NEVER);
+
+        fencing.start(new Host());
+        fencing.coreStarted();
+
+        assertThat(mistaken).as("SAFETY").isEmpty();
+    }
+
+    @Test
+    void aMistakeIsForgottenIfTheServerWasPromotedAgainWhileTheNodeWasStopped() {
+        mistaken = Map.of(0, ROLE.timeline() - 1);
+
+        fencing.start(new Host());
+        fencing.coreStarted();
+
+        assertThat(mistaken).as("SAFETY").isEmpty();
     }
 
     private void observe(Set<Integer> primaries) {
@@ -135,12 +169,14 @@ final class LocalFencingTest {
         }
 
         @Override
-        public Set<Integer> mistakenPromotions() {
-            return Set.of();
+        public Map<Integer, Integer> mistakenPromotions() {
+            return mistaken;
         }
 
         @Override
-        public void storeMistakenPromotions(Set<Integer> backends) {}
+        public void storeMistakenPromotions(Map<Integer, Integer> timelines) {
+            mistaken = timelines;
+        }
 
         @Override
         public void permit(Collection<Integer> backends, long untilNanos) {}

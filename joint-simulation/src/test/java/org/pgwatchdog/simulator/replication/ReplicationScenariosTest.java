@@ -135,24 +135,64 @@ final class ReplicationScenariosTest extends ScenarioFixture {
     }
 
     /// No node can tell whether clients have committed on B, and A has WAL that B lacks.
-    @Test
-    void aFailoverByHandWhileNoNodeRunsIsNotUndone() {
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2})
+    void aFailoverByHandWhileNoNodeRunsIsNotUndone(int startsLast) {
         Runnable scenario =
                 () -> {
-                    stall(2000, b, c);
-                    run.pass(1000);
-                    a.crash();
-                    world.hosts.forEach(SimHost::killDaemon);
-                    b.promoteByHand();
-                    run.pass(5000);
-                    world.hosts.forEach(SimHost::startDaemon);
-                    run.pass(FAILOVER);
-                    assertThat(world.databases).as("SAFETY").noneMatch(SimPostgres::isPrimary);
-                    assertThat(world.story)
-                            .anyMatch(line -> line.contains("began without pgwatchdog"));
-                    forcePromotion(leader().daemon.orElseThrow(), c);
+                    failOverByHand(startsLast);
+                    waitsForTheOperator();
                 };
         assertThat(play(Mutant.NONE, 3, scenario)).isEmpty();
+    }
+
+    /// No server that responds has WAL that B lacks.
+    @Test
+    void aFailoverByHandIsAcceptedWhileTheFormerPrimaryIsSilent() {
+        Runnable scenario =
+                () -> {
+                    failOverByHand(a.id);
+                    assertThat(b.isPrimary()).as("SAFETY").isTrue();
+                };
+        assertThat(play(Mutant.NONE, 3, scenario)).isEmpty();
+    }
+
+    @Test
+    void anEarlierMistakeIsNotHeldAgainstAFailoverByHand() {
+        Runnable scenario =
+                () -> {
+                    b.promoteByHand();
+                    run.pass(FAILOVER);
+                    SimDaemon daemon = b.host.daemon.orElseThrow();
+                    var copy = Order.of(Order.Kind.COPY, b.id);
+                    daemon.process.start(
+                            "operator", () -> daemon.log(daemon.replication.carryOut(copy).text()));
+                    run.pass(FAILOVER);
+                    assertThat(b.branch).isSameAs(a.branch);
+                    failOverByHand(c.id);
+                    waitsForTheOperator();
+                };
+        assertThat(play(Mutant.NONE, 3, scenario)).isEmpty();
+    }
+
+    /// Replaces A by B while no node runs. One node then starts after the others have elected a leader.
+    private void failOverByHand(int startsLast) {
+        stall(2000, b, c);
+        run.pass(1000);
+        a.crash();
+        world.hosts.forEach(SimHost::killDaemon);
+        b.promoteByHand();
+        run.pass(5000);
+        world.hosts.stream().filter(host -> host.id != startsLast).forEach(SimHost::startDaemon);
+        run.pass(5000);
+        world.hosts.get(startsLast).startDaemon();
+        run.pass(FAILOVER);
+    }
+
+    private void waitsForTheOperator() {
+        assertThat(world.databases).as("SAFETY").noneMatch(SimPostgres::isPrimary);
+        assertThat(world.story).anyMatch(line -> line.contains("began without pgwatchdog"));
+        forcePromotion(leader().daemon.orElseThrow(), c);
     }
 
     /// C names no upstream, as after an earlier attempt to fail over, so it looks like a successor.

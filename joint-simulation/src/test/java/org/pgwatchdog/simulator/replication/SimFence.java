@@ -1,5 +1,6 @@
 package org.pgwatchdog.simulator.replication;
 
+import java.util.Map;
 import org.pgwatchdog.database.WalPosition;
 
 /// The part of `primary_fencing` that outlives a daemon: the permit file, the server list, the guard process, and the script
@@ -15,7 +16,7 @@ final class SimFence {
     Last last = Last.UNLISTED;
 
     /// Whether the marker says that the server was promoted by mistake.
-    boolean mistaken;
+    Map<Integer, Integer> mistaken = Map.of();
 
     private long permitEnd;
     private boolean allowed = true;

@@ -145,13 +145,13 @@ final class SimFencedHost implements FencedHost, Fence {
     }
 
     @Override
-    public Set<Integer> mistakenPromotions() {
-        return fence.mistaken ? Set.of(database.id) : Set.of();
+    public Map<Integer, Integer> mistakenPromotions() {
+        return fence.mistaken;
     }
 
     @Override
-    public void storeMistakenPromotions(Set<Integer> backends) {
-        fence.mistaken = !backends.isEmpty();
+    public void storeMistakenPromotions(Map<Integer, Integer> timelines) {
+        fence.mistaken = timelines;
     }
 
     @Override

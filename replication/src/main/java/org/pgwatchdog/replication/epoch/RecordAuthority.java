@@ -33,6 +33,6 @@ public interface RecordAuthority {
     /// the timelines of the other servers decide.
     boolean wasReplaced(int backend);
 
-    /// Tells the failovers that this server of the local host was promoted by mistake. Returns at once.
-    void promotedByMistake(int backend);
+    /// Tells the failovers whether this server of the local host has begun its current timeline by mistake. Returns at once.
+    void promotedByMistake(int backend, boolean mistaken);
 }
