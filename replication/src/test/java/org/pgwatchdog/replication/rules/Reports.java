@@ -3,6 +3,8 @@ package org.pgwatchdog.replication.rules;
 import java.util.List;
 import java.util.Set;
 import org.pgwatchdog.database.WalPosition;
+import org.pgwatchdog.replication.epoch.Promotions;
+import org.pgwatchdog.replication.report.Circumstances;
 import org.pgwatchdog.replication.report.Replay;
 import org.pgwatchdog.replication.rules.Report.Activity;
 import org.pgwatchdog.replication.rules.Report.Receiver;
@@ -116,5 +118,21 @@ final class Reports {
             int backend, State state, WalPosition position, Receiver receiver) {
         Report.Server server = new Report.Server(17, position.offset(), receiver, "", List.of());
         return new Report(backend, state, "7", position, server, Trouble.NONE);
+    }
+
+    /// The circumstances of a node that has had no quorum for a long time since it saw this primary.
+    static Circumstances afterMissedWrites(Report lastPrimary, ClusterRecord record) {
+        return new Circumstances(
+                false,
+                false,
+                false,
+                false,
+                lastPrimary,
+                false,
+                /* missedWrites= */ true,
+                record,
+                Promotions.NONE,
+                _ -> true,
+                _ -> false);
     }
 }

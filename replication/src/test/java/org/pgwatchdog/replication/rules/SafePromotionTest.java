@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
+import org.pgwatchdog.replication.report.Circumstances;
 import org.pgwatchdog.replication.rules.Details.Flag;
 import org.pgwatchdog.replication.rules.Report.State;
 import org.pgwatchdog.replication.rules.Succession.Step;
@@ -75,6 +76,19 @@ final class SafePromotionTest {
         succession.recordIs(new ClusterRecord(3, 1, 1, Set.of(), Set.of()));
         assertThat(reason(next(silent(0), after(1, 300, cutOff(1, 2, 500)), behind)))
                 .as("the recorded primary has followed a server that was promoted by hand")
+                .contains("could lose more than replication_max_loss");
+    }
+
+    /// A forced promotion of backend 0 is missing from the record, and this node has since been absent.
+    @Test
+    void theRecordedPrimaryWaitsForOneThatWasSeenOnALaterTimeline() {
+        Report last = after(1, 500, primary(0, 2, 510));
+        succession = failover(last, -1, false);
+        Circumstances absent =
+                Reports.afterMissedWrites(last, new ClusterRecord(3, 1, 1, Set.of(), Set.of()));
+        List<Report> reports = List.of(silent(0), cutOff(1, 1, 500), cutOff(2, 1, 300));
+
+        assertThat(reason(succession.decide(elapsed, view, reports, absent)))
                 .contains("could lose more than replication_max_loss");
     }
 

@@ -14,8 +14,9 @@ import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.pgwatchdog.database.WalPosition;
+import org.pgwatchdog.replication.epoch.Epoch;
 import org.pgwatchdog.replication.epoch.FullRecord;
-import org.pgwatchdog.replication.epoch.Promotions;
 import org.pgwatchdog.replication.report.Circumstances;
 import org.pgwatchdog.replication.rules.Details.Flag;
 import org.pgwatchdog.replication.rules.Succession.Step;
@@ -80,23 +81,31 @@ final class UnobservedPromotionTest {
     void aTimelineThatAFailoverHasAbandonedIsNotWaitedFor() {
         Report last = after(1, 300, Reports.primary(0, 3, 700));
         var succession = new Succession(NAMES, new Succession.Wish(0, -1, false, last));
-        var afterLostQuorum =
-                new Circumstances(
-                        false,
-                        false,
-                        false,
-                        false,
-                        last,
-                        false,
-                        /* missedWrites= */ true,
-                        ClusterRecord.NONE,
-                        Promotions.NONE,
-                        _ -> true,
-                        _ -> false);
+        Circumstances afterLostQuorum = Reports.afterMissedWrites(last, ClusterRecord.NONE);
         List<Report> reports = List.of(silent(0), PROMOTED, after(1, 300, cutOff(2, 3, 700)));
 
         assertThat(succession.decide(Succession.PATIENCE, view(0, 2), reports, afterLostQuorum))
                 .isEqualTo(new Step.Promote(2));
+    }
+
+    /// A failover has verified timeline 3 of backend 0, which was lost before it wrote the record.
+    @Test
+    void aTimelineBeforeTheVerifiedOneIsNotWaitedFor() {
+        var verified =
+                new Epoch(2, 0, new WalPosition(1, 300), true, true, true, new WalPosition(3, 500));
+        var succession =
+                new Succession(NAMES, new Succession.Wish(-1, -1, false, Reports.NO_REPORT));
+        succession.recordIs(RECORD.base());
+        succession.promotionsAre(RECORD.promotions().with(verified));
+        List<Report> reports =
+                List.of(
+                        after(1, 500, cutOff(0, 3, 700)),
+                        PROMOTED,
+                        after(1, 500, cutOff(2, 3, 700)));
+
+        assertThat(succession.next(Succession.PATIENCE, view(-1, 0, 2), reports))
+                .isInstanceOf(Step.Promote.class)
+                .isNotEqualTo(new Step.Promote(1));
     }
 
     @Test
