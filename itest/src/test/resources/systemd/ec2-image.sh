@@ -23,7 +23,8 @@ ln -sf ../../nvme1n1 /dev/disk/by-id/nvme-Amazon_Elastic_Block_Store_vol${volume
 END
 cat >/usr/local/bin/aws <<END
 #!/bin/sh -e
-AWS_EC2_METADATA_SERVICE_ENDPOINT=$metadata/ /usr/bin/aws --endpoint-url $api "\$@"
+# By default, the CLI waits only a second for its credentials, which is too short on a busy machine.
+AWS_METADATA_SERVICE_TIMEOUT=30 AWS_EC2_METADATA_SERVICE_ENDPOINT=$metadata/ /usr/bin/aws --endpoint-url $api "\$@"
 case \$* in *"attach-volume --volume-id $volume --instance-id $instance"*) attach-volume ;; esac
 END
 chmod 755 /usr/local/bin/attach-volume /usr/local/bin/aws
