@@ -13,6 +13,7 @@ import org.pgwatchdog.itest.systemd.ManualPage;
 
 /// The procedures of docs/operate/backup.md, with pgBackRest.
 @RunsDatabases
+@Tag("night")
 class BackupIT extends ProcedureScenario {
     private static final String PAGE = "operate/backup.md";
     private static final String PGBACKREST = "/usr/bin/pgbackrest";
@@ -30,8 +31,6 @@ class BackupIT extends ProcedureScenario {
     }
 
     /// The next test replays all of this WAL from the archive, which proves that it has no gap.
-    /// In CI, [NewClusterIT] and `ArchiveBacklogTest` check the archive after such changes.
-    @Tag("night")
     @Test
     @Order(2)
     void primaryChangesTwiceWhileItsArchiverIsBehind() {
@@ -100,8 +99,6 @@ class BackupIT extends ProcedureScenario {
         cluster.awaitCluster(1);
     }
 
-    /// In CI, `RebuildTest` creates a standby with such a command.
-    @Tag("night")
     @Test
     @Order(4)
     void standbyIsCreatedFromABackup() {

@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.pgwatchdog.itest.net.Await;
 import org.pgwatchdog.itest.net.Browser;
@@ -185,6 +186,7 @@ class ConfigurationIT extends ProcedureScenario {
     }
 
     /// The new address needs new rules on the existing hosts, whose files now end with `reject`.
+    @Tag("night")
     @Test
     @Order(4)
     void aReplacedHostGetsTheConfigurationOfTheCluster() {
@@ -243,6 +245,7 @@ class ConfigurationIT extends ProcedureScenario {
                 .contains("is in use by the machine", "exit code 2");
     }
 
+    @Tag("night")
     @Test
     @Order(5)
     void pendingRestartsStopAtAHostThatDoesNotStart() {

@@ -6,6 +6,7 @@ import static org.pgwatchdog.itest.InstalledCluster.STEP;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.pgwatchdog.itest.net.Await;
 import org.pgwatchdog.itest.net.Safety;
@@ -14,6 +15,7 @@ import org.pgwatchdog.itest.systemd.ManualPage;
 /// The procedure of docs/start/existing-server.md. It begins without a cluster, so it is no [ProcedureScenario].
 @RequiresSystemd
 @RunsDatabases
+@Tag("night")
 class ExistingServerIT {
     private static final String PAGE = "start/existing-server.md";
     private static final String SET_UP_STANDBY = "Then make the changes on `pg2` and `pg3`:";

@@ -35,7 +35,6 @@ class HostChangesIT extends ProcedureScenario {
         return 2;
     }
 
-    /// In CI, [LostMajorityIT] follows this procedure.
     @Test
     @Order(1)
     void firstHostIsReplacedByAnEmptyOneWithTheSameAddress() {
@@ -58,7 +57,6 @@ class HostChangesIT extends ProcedureScenario {
         assertUndisturbed(session, List.of(0, 1, 2));
     }
 
-    /// In CI, [ConfigurationIT] follows this procedure.
     @Test
     @Order(2)
     void hostIsReplacedByOneWithTheSameNameAndAnotherAddress() {
@@ -78,7 +76,6 @@ class HostChangesIT extends ProcedureScenario {
         assertUndisturbed(session, List.of(0, 1, 2));
     }
 
-    /// In CI, [ConfigurationIT] replaces a host, and the next step changes the list of nodes.
     @Test
     @Order(3)
     void hostIsReplacedByOneWithAnotherName() {

@@ -5,6 +5,7 @@ import static org.pgwatchdog.itest.InstalledCluster.STEP;
 
 import java.io.IOException;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.pgwatchdog.itest.net.Await;
 import org.pgwatchdog.itest.net.Safety;
@@ -15,6 +16,7 @@ import org.pgwatchdog.itest.net.Safety;
 /// procedure for the primary and for the standbys.
 @RequiresSystemd
 @RunsDatabases
+@Tag("night")
 class LostMajorityIT {
     private static final String ROWS = "SELECT count(*), sum(n) FROM written";
 

@@ -14,6 +14,7 @@ import org.pgwatchdog.itest.systemd.ManualPage;
 
 /// The procedures of docs/operate/maintenance.md, the failover priority, and logical replication without failover slots.
 @RunsDatabases
+@Tag("night")
 class MaintenanceIT extends ProcedureScenario {
     private static final String PAGE = "operate/maintenance.md";
     private static final String UNIT = "postgresql@15-main";
@@ -47,8 +48,6 @@ class MaintenanceIT extends ProcedureScenario {
         assertThat(cluster.sql(0, TIMELINE)).isEqualTo("00000001");
     }
 
-    /// In CI, [NewClusterIT] has a failover after maintenance mode.
-    @Tag("night")
     @Test
     @Order(2)
     void fencingAndFailoverWorkAgainAfterMaintenanceMode() {

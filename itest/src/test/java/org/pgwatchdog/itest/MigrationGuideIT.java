@@ -18,6 +18,7 @@ import org.pgwatchdog.itest.systemd.OperatorHosts;
 /// a client writes. `-Ditest.native=DIR` replaces the Pgpool-II of Debian 12 with any release from 3.3 on.
 @RequiresSystemd
 @RunsDatabases
+@Tag("night")
 class MigrationGuideIT {
     /// Longer than the interval of any routine check of pgwatchdog.
     private static final Duration IDLE = Duration.ofSeconds(35);
@@ -33,7 +34,6 @@ class MigrationGuideIT {
         }
     }
 
-    @Tag("night")
     @Test
     void onDebian13() throws Exception {
         try (var hosts = OperatorHosts.boot(DebianRelease.TRIXIE)) {
@@ -41,7 +41,6 @@ class MigrationGuideIT {
         }
     }
 
-    @Tag("night")
     @Test
     void aMigratedHostEmptiesItsQueryCache() throws Exception {
         try (var hosts = OperatorHosts.bootThisSystem()) {

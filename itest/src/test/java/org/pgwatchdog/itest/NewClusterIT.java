@@ -260,6 +260,7 @@ class NewClusterIT {
         production.awaitArchiveWithoutGap(0);
     }
 
+    @Tag("night")
     @Test
     @Order(7)
     void standbyWithAFullDiskIsNamedAndComesBackWhenThereIsRoom() {
@@ -382,6 +383,7 @@ class NewClusterIT {
     }
 
     /// As the `failover_command` of a native watchdog, and a script after it.
+    @Tag("night")
     @Test
     @Order(12)
     void commandsDoTheSameWithoutDaemons() {

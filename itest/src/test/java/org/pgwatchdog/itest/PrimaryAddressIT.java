@@ -24,6 +24,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestMethodOrder;
@@ -108,6 +109,7 @@ class PrimaryAddressIT {
         assertThatDriversWorkAtBothAddresses();
     }
 
+    @Tag("night")
     @Test
     @Order(2)
     void newLeaderMaintenanceModeAndRestartEndNoSession() throws SQLException {
@@ -206,6 +208,7 @@ class PrimaryAddressIT {
         assertThatDriversWorkAtBothAddresses();
     }
 
+    @Tag("night")
     @Test
     @Order(5)
     void failoverNeedsNoPgpoolAndNoHelpFromAFrozenDaemon() {
@@ -236,6 +239,7 @@ class PrimaryAddressIT {
         awaitServerAt(cluster.network().vip(), 9999, cluster.primary());
     }
 
+    @Tag("night")
     @Test
     @Order(6)
     void joiningHostTakesTheAddressOver() {
@@ -249,6 +253,7 @@ class PrimaryAddressIT {
         assertThat(plan).contains("primary_ip = '" + ADDRESS + "'");
     }
 
+    @Tag("night")
     @Test
     @Order(7)
     void addressOfAKilledDaemonIsRemovedAndReturns() {

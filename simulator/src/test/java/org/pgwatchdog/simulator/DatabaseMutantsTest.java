@@ -21,7 +21,7 @@ import org.pgwatchdog.core.rules.SafetyRules;
 
 /// Nodes that break one rule of database events must be caught, each within a few seeds.
 @Tag("slow")
-@Tag("ci")
+@Tag("night")
 final class DatabaseMutantsTest {
     @Test
     void aLeaderThatForgetsWhatIsUnderWayIsCaught() {

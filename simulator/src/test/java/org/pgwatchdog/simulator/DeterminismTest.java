@@ -12,7 +12,7 @@ import org.pgwatchdog.simulator.Profile.Trait;
 
 /// The simulator must repeat itself, or a failing seed is worth nothing.
 @Tag("slow")
-@Tag("ci")
+@Tag("night")
 final class DeterminismTest {
     @ParameterizedTest
     @EnumSource

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.TestFactory;
 
 /// Each rule of leases and votes is needed: a cluster in which it is broken is caught within some seeds.
 @Tag("slow")
-@Tag("ci")
+@Tag("night")
 final class LeaseMutantsTest {
     private static final int SEEDS_MAX = 150;
 

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.TestFactory;
 /// Each rule of the older generation is needed: a cluster in which it is broken is caught within some seeds.
 /// Rules that take a course of events too rare for that are broken in the core's `BrokenRulesTest`.
 @Tag("slow")
-@Tag("ci")
+@Tag("night")
 final class LegacyMutantsTest {
     private static final int SEEDS_MAX = 120;
     private static final Duration TROUBLE = Duration.ofMinutes(3);

@@ -18,7 +18,7 @@ import org.pgwatchdog.core.rules.SafetyRules;
 
 /// Each rule of the witness store is needed: a cluster in which it is broken is caught within some seeds.
 @Tag("slow")
-@Tag("ci")
+@Tag("night")
 final class WitnessMutantsTest {
     private static final int SEEDS_MAX = 2000;
 

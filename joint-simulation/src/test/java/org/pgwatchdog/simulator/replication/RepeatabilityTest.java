@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 
 /// A seed gives the same run in another JVM, where hash codes and the order of `Set.of` and `Map.of` differ.
 @Tag("slow")
-@Tag("ci")
+@Tag("night")
 final class RepeatabilityTest {
     @Test
     void anotherJvmRepeatsEachRun() throws IOException {
