@@ -43,33 +43,35 @@ class AutomationIT {
             cluster.awaitCluster(0);
             assertThat(changes(cluster.machine(0), CREATE)).containsExactly(0, 0, 0);
 
-            try (var client = new WritingClient(cluster)) {
-                cluster.sh(
-                        0,
-                        "cd %s; dpkg-deb -R pgwatchdog.deb tree; sed -i 's/^Version:.*/Version: %s/' tree/DEBIAN/control; dpkg-deb -Zzstd -z1 -b tree pgwatchdog.deb"
-                                .formatted(DIRECTORY, NEWER));
-                // The other hosts are reached over SSH, so the test runs no command there that
-                // explains the restart.
-                List.of(1, 2).forEach(id -> cluster.machine(id).expectDaemonExit());
-                assertThat(changes(cluster.machine(0), "replace the package and run:"))
-                        .hasSize(3)
-                        .doesNotContain(0);
-                if (TestEnvironment.isNight()) {
-                    assertThat(changes(cluster.machine(0), "replace the package and run:"))
-                            .containsExactly(0, 0, 0);
-                }
-                cluster.backends()
-                        .forEach(id ->
-                                assertThat(cluster.sh(id, "dpkg-query -W pgwatchdog"))
-                                        .contains(NEWER));
-
-                // In CI, FailoverPredictionIT has a power failure.
-                if (TestEnvironment.isNight()) {
-                    cluster.failPower();
-                }
-                client.assertClusterIsSound();
+            // In CI, PackageIT upgrades and removes the package, and FailoverPredictionIT has a
+            // power failure.
+            if (TestEnvironment.isNight()) {
+                upgradeAndFailPower(cluster);
+                removeThePackageEverywhere(cluster);
             }
-            removeThePackageEverywhere(cluster);
+        }
+    }
+
+    private static void upgradeAndFailPower(InstalledCluster cluster) throws IOException {
+        try (var client = new WritingClient(cluster)) {
+            cluster.sh(
+                    0,
+                    "cd %s; dpkg-deb -R pgwatchdog.deb tree; sed -i 's/^Version:.*/Version: %s/' tree/DEBIAN/control; dpkg-deb -Zzstd -z1 -b tree pgwatchdog.deb"
+                            .formatted(DIRECTORY, NEWER));
+            // The other hosts are reached over SSH, so the test runs no command there that
+            // explains the restart.
+            List.of(1, 2).forEach(id -> cluster.machine(id).expectDaemonExit());
+            assertThat(changes(cluster.machine(0), "replace the package and run:"))
+                    .hasSize(3)
+                    .doesNotContain(0);
+            assertThat(changes(cluster.machine(0), "replace the package and run:"))
+                    .containsExactly(0, 0, 0);
+            cluster.backends()
+                    .forEach(id ->
+                            assertThat(cluster.sh(id, "dpkg-query -W pgwatchdog")).contains(NEWER));
+
+            cluster.failPower();
+            client.assertClusterIsSound();
         }
     }
 

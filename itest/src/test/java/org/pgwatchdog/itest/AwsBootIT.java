@@ -18,6 +18,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestMethodOrder;
@@ -223,6 +224,7 @@ class AwsBootIT {
                 "ip address del 10.0.2.10/32 dev lo; sed -i s/node=1/node=0/ /var/lib/pgwatchdog-stack/node");
     }
 
+    @Tag("night")
     @Test
     @Order(8)
     void theFirstPrimaryCreatesNoSecondClusterWhenItsDataIsGone() {
@@ -245,6 +247,7 @@ class AwsBootIT {
                 .contains("was written for another volume");
     }
 
+    @Tag("night")
     @Test
     @Order(9)
     void aUsedVolumeWithoutItsSuperblockIsNotFormatted() {

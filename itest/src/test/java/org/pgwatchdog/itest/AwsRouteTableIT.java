@@ -94,6 +94,7 @@ class AwsRouteTableIT extends AwsScenario {
         formerLeaderIsStandbyAgain();
     }
 
+    @Tag("night")
     @Test
     void aTakeoverOutlastsWhatAwsDoesForAWhileAndTellsWhatItForbids() {
         others.forEach(this::awaitReady);

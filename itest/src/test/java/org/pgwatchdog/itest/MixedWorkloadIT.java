@@ -3,6 +3,7 @@ package org.pgwatchdog.itest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.pgwatchdog.itest.net.Safety;
 
@@ -11,6 +12,7 @@ import org.pgwatchdog.itest.net.Safety;
 /// CI has time for one round, and the night tests play ten. `-Ditest.rounds` sets another number.
 @RequiresSystemd
 @RunsDatabases
+@Tag("basic")
 class MixedWorkloadIT {
     @Test
     void noServerCrashesOrStaysBehind() throws IOException {

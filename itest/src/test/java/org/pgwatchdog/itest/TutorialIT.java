@@ -15,19 +15,18 @@ import org.pgwatchdog.itest.systemd.ManualPage;
 /// Types the commands of docs/start/tutorial.md on three hosts with systemd, and then opens the status page in a browser.
 @RequiresSystemd
 @RunsDatabases
+@Tag("night")
 final class TutorialIT {
     private static final String PAGE = "start/tutorial.md";
     private static final String READY = "no acknowledged commit would be lost.";
 
     private final ManualPage page = new ManualPage(PAGE);
 
-    @Tag("basic")
     @Test
     void theTutorialEndsWithBothRowsAfterAFailover() throws IOException {
         follow(new InstalledCluster(3));
     }
 
-    @Tag("night")
     @Test
     void theTutorialAlsoWorksOnTheNewestDebian() throws IOException {
         follow(InstalledCluster.of(DebianRelease.TRIXIE, 3));

@@ -12,7 +12,7 @@ import org.pgwatchdog.replication.fitness.Handover;
 
 /// The real rules of fitness keep the two promises of a [FitnessRun]. In the scenarios, host 0 begins with both roles.
 @Tag("slow")
-@Tag("ci")
+@Tag("night")
 final class FitnessSeedsTest {
     private int predictions;
     private int handovers;

@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 
 /// While the members change, two hosts never hold a lease or a permit, and no commit is lost unless an operator accepts that.
 @Tag("slow")
-@Tag("ci")
+@Tag("night")
 final class MemberSeedsTest {
     private static final int SEEDS = 10;
 

@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 
 /// Whatever an operator types, no commit is lost beyond what a command has announced, and the advice of the status leads to one cluster.
 @Tag("slow")
-@Tag("ci")
+@Tag("night")
 final class OperatorSeedsTest {
     private static final int SEEDS = 60;
 

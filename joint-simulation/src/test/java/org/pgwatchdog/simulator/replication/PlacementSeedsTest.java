@@ -12,7 +12,7 @@ import org.pgwatchdog.simulator.replication.PlacementRun.Change;
 
 /// The real rules of `leader_follows_primary` keep the promises of a [PlacementRun]. In the scenarios, host 0 begins with both roles.
 @Tag("slow")
-@Tag("ci")
+@Tag("night")
 final class PlacementSeedsTest {
     private int leaderMoves;
 

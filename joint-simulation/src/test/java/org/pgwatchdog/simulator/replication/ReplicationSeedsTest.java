@@ -9,7 +9,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /// The rules of replication keep their promises in many worlds, and break one if a rule is taken out.
 @Tag("slow")
-@Tag("ci")
+@Tag("night")
 final class ReplicationSeedsTest {
     private static final int SEEDS = 40;
 

@@ -12,7 +12,7 @@ import org.pgwatchdog.replication.membership.Member;
 
 /// With two sites, two hosts never hold a lease or a permit, and only a disaster loses commits.
 @Tag("slow")
-@Tag("ci")
+@Tag("night")
 final class SiteSeedsTest {
     private static final int SEEDS = 6;
 
