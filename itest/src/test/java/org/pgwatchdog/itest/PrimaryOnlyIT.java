@@ -130,6 +130,8 @@ class PrimaryOnlyIT {
         cluster.awaitCluster(1);
     }
 
+    /// In CI, [ConfigurationIT] changes and restarts the services.
+    @Tag("night")
     @Test
     @Order(4)
     void loadBalancingIsTurnedOnAndOff() {

@@ -15,7 +15,7 @@ import org.pgwatchdog.core.effect.NoticeCode;
 /// Clusters of the older generation in trouble. More: `pgwatchdog simulate --profile legacy`, or
 /// `-Dsimulator.legacySeeds=10000`.
 @Tag("slow")
-@Tag("ci")
+@Tag("night")
 final class LegacySeedsTest {
     private static final int SEEDS = Integer.getInteger("simulator.legacySeeds", 25);
     private static final int HARSH_SEEDS = Integer.getInteger("simulator.harshSeeds", 10);

@@ -12,7 +12,7 @@ import org.pgwatchdog.core.effect.NoticeCode;
 
 /// Two nodes and a witness store keep the promises of three nodes, whatever happens to any of them.
 @Tag("slow")
-@Tag("ci")
+@Tag("night")
 final class WitnessSeedsTest {
     private static final int SEEDS = Integer.getInteger("simulator.seeds", 100);
 
