@@ -149,6 +149,7 @@ class RewindTest {
     }
 
     /// Server 1 crashes before the first checkpoint on its timeline. Server 0 never accepts connections again.
+    @Tag("night")
     @Test
     void formerPrimariesAreRewoundAfterTwoFailoversWithoutACheckpoint() throws Exception {
         try (Trio trio = new Trio("max_prepared_transactions = 1").form()) {
@@ -207,6 +208,7 @@ class RewindTest {
         }
     }
 
+    @Tag("night")
     @Test
     void onlyLastingCausesArePermanentAndAStandbyThatHasNotDivergedIsLeftAlone() throws Exception {
         try (Trio trio = new Trio().form()) {

@@ -70,6 +70,7 @@ class TroublesTest {
         }
     }
 
+    @Tag("night")
     @Test
     void missingSlotIsMadeAgainAndOneThatKeepsTooMuchIsDropped() throws Exception {
         try (Trio trio = new Trio(LITTLE_LOG).form()) {

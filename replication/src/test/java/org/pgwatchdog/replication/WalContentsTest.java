@@ -255,6 +255,7 @@ final class WalContentsTest {
     }
 
     /// A promotion fills the rest of the segment with copies of its last page, and `pg_rewind` passes that file on.
+    @Tag("night")
     @Test
     void theEndIsExactInTheFirstSegmentOfATimeline() throws Exception {
         try (Faults faults = new Faults(new Trio("autovacuum = off").form())) {

@@ -34,6 +34,7 @@ final class JointSeedsTest {
         return complaint;
     }
 
+    @Tag("night")
     @Test
     void allPromisesHoldIfThePoolsUseOnlyThePrimary() {
         Seeds.requireNoComplaint(
@@ -43,6 +44,7 @@ final class JointSeedsTest {
                 world -> new JointRun(world).withPrimaryOnly().run());
     }
 
+    @Tag("night")
     @Test
     void allPromisesHoldWithoutEpochs() {
         Seeds.requireNoComplaint(
@@ -55,18 +57,21 @@ final class JointSeedsTest {
                 });
     }
 
+    @Tag("night")
     @Test
     void allPromisesHoldWithFaultsOfTheWal() {
         Seeds.requireNoComplaint(
                 "joint", SEEDS, seed -> World.withWalFaults(seed, Mutant.NONE), this::play);
     }
 
+    @Tag("night")
     @Test
     void allPromisesHoldWithFaultsOfAWorkload() {
         Seeds.requireNoComplaint(
                 "joint", SEEDS, seed -> World.withWorkloadFaults(seed, Mutant.NONE), this::play);
     }
 
+    @Tag("night")
     @ParameterizedTest
     @CsvSource({
         "LETS_A_DIVERGED_STANDBY_CONNECT, 327",
@@ -78,6 +83,7 @@ final class JointSeedsTest {
         Seeds.requireCaught(mutant, firstSeed, seed -> play(World.withWalFaults(seed, mutant)));
     }
 
+    @Tag("night")
     @ParameterizedTest
     @CsvSource({
         "LOSES_THE_RECORD_IN_A_POWER_FAILURE, 12",

@@ -12,7 +12,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// A fault occurs at any moment of a switchover from backend 0 to backend 1. The cluster must continue with all
 /// acknowledged commits. Times are milliseconds.
 @Tag("slow")
-@Tag("ci")
+@Tag("night")
 final class SwitchoverSweepTest {
     private static final long STEP = 100;
 
