@@ -101,7 +101,6 @@ class AwsMethodsIT extends AwsScenario {
         assertThat(standby.command("status").output()).doesNotContain("NOT reachable from here");
     }
 
-    @Tag("night")
     @Test
     void aRestartedLeaderServesClientsAgainWithoutTheApi() {
         everythingLeadsTo(leader);

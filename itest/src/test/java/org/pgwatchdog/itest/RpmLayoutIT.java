@@ -43,7 +43,7 @@ class RpmLayoutIT {
         }
     }
 
-    /// In CI, [TutorialIT] and [AutomationIT] have these failures with Debian's layout.
+    /// In CI, [NewClusterIT] and [FailoverPredictionIT] have such failures with Debian's layout.
     private static void crashAndLosePower(InstalledCluster cluster, WritingClient client) {
         cluster.sh(
                 0,
